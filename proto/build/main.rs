@@ -69,8 +69,17 @@ fn messages_with_secrets(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
     for message in &messages {
         // When prost skips `Debug` for a message, it also skips `Debug` for nested messages. A message with a secret
         // therefore can't be nested or contain nested messages.
-        assert!(message.parent_message().is_none(), "{}: move this nested message to the top level", message.full_name());
-        assert_eq!(message.child_messages().count(), 0, "{}: move its nested messages to the top level", message.full_name());
+        assert!(
+            message.parent_message().is_none(),
+            "{}: move this nested message to the top level",
+            message.full_name()
+        );
+        assert_eq!(
+            message.child_messages().count(),
+            0,
+            "{}: move its nested messages to the top level",
+            message.full_name()
+        );
     }
     messages
 }

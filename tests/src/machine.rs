@@ -77,7 +77,9 @@ impl Machine {
         unshare.env("BIN", bin_dir()).env("FOLDER", folder.path()).env("PORT", port.to_string());
         unshare.env("PATH", "/usr/sbin:/usr/bin:/sbin:/bin").stdin(Stdio::piped()).stdout(Stdio::piped());
         let (mut unshare, mut output) = (unshare.spawn().expect("unshare starts"), String::new());
-        BufReader::new(unshare.stdout.take().expect("piped")).read_line(&mut output).expect("the output of unshare is readable");
+        BufReader::new(unshare.stdout.take().expect("piped"))
+            .read_line(&mut output)
+            .expect("the output of unshare is readable");
         let machine = Self { unshare, folder, port };
         assert_eq!(output, "built\n", "failed to set up the test machine");
         machine.start_sshd();

@@ -46,7 +46,10 @@ impl OpenId {
         command.args(["serve", &self.port.to_string()]).args(files).stdout(Stdio::null()).stderr(Stdio::null());
         let process = self.process.insert(command.spawn().expect("Node.js is installed (scripts/test installs it)"));
         wait::until("the provider to listen", Duration::from_mins(2), || {
-            assert!(process.try_wait().expect("the child process can be waited for").is_none(), "the provider exited; run scripts/test to install oidc-provider");
+            assert!(
+                process.try_wait().expect("the child process can be waited for").is_none(),
+                "the provider exited; run scripts/test to install oidc-provider"
+            );
             TcpStream::connect(("127.0.0.1", self.port)).ok()
         });
     }

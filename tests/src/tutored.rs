@@ -94,7 +94,8 @@ impl Tutor {
 
     /// Returns the tutor's advertised address.
     pub fn address(&self) -> String {
-        self.find_in_log("the cluster tells programs to find the tutor at ").expect("the tutor logs its address at startup")
+        self.find_in_log("the cluster tells programs to find the tutor at ")
+            .expect("the tutor logs its address at startup")
     }
 
     /// Sends SIGTERM and asserts that the tutor exits successfully.

@@ -23,7 +23,9 @@ pub fn until_ok<T, E: Display>(description: &str, timeout: Duration, mut check: 
     loop {
         match check() {
             Ok(found) => return found,
-            Err(error) => assert!(started.elapsed() < timeout, "timed out after {timeout:?} waiting for {description}: {error}"),
+            Err(error) => {
+                assert!(started.elapsed() < timeout, "timed out after {timeout:?} waiting for {description}: {error}")
+            }
         }
         std::thread::sleep((started.elapsed() / 8).clamp(MIN_PAUSE, MAX_PAUSE));
     }

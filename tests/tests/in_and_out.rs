@@ -24,7 +24,8 @@ fn read(path: &Path) -> String {
 fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
     let files = output["files"].as_array().expect("files").iter();
     let string_field = |file: &Value, field: &str| file[field].as_str().expect("a word").to_owned();
-    let relative = |path: String| Path::new(&path).strip_prefix(root).expect("the path is under the root").display().to_string();
+    let relative =
+        |path: String| Path::new(&path).strip_prefix(root).expect("the path is under the root").display().to_string();
     files.map(|file| (relative(string_field(file, "path")), string_field(file, "state"))).collect()
 }
 

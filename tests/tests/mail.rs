@@ -116,7 +116,11 @@ fn new_leader_resends_email_with_same_id() {
     class.student.run(&["thread", "ask", "cs101", "--title", "Why?", "--body", "I do not see it."]).ok();
     class.instructor.run(&["thread", "answer", "cs101/1", "--body", "See page 12."]).ok();
     let emails = await_emails(&server, 3);
-    assert_eq!(emails[2].header("Subject"), "cs101: your question was answered", "the first email is sent exactly twice");
+    assert_eq!(
+        emails[2].header("Subject"),
+        "cs101: your question was answered",
+        "the first email is sent exactly twice"
+    );
     class.cluster.assert_none_stopped();
 }
 

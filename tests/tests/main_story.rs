@@ -69,7 +69,10 @@ fn course_workflow_survives_node_crashes() {
     if let Some((path, slug)) = reading {
         let saved = cluster.path("saved.pdf");
         student.run(&["material", "save", &format!("cs101/{slug}"), "--output", saved.to_str().expect("UTF-8")]).ok();
-        assert!(fs::read(saved).expect("saved") == fs::read(path).expect("installed"), "the fetched file matches the original");
+        assert!(
+            fs::read(saved).expect("saved") == fs::read(path).expect("installed"),
+            "the fetched file matches the original"
+        );
     }
     let saved_draft = student.run(&["draft", "show", "cs101/hw1"]).json();
     assert_eq!(saved_draft["text"], essay);

@@ -191,7 +191,9 @@ fn membership_commands_require_an_operator() {
     cluster.retry_as_operator(&["drain", &drained, "--yes"]);
     wait::until("another leader", TIMEOUT, || (cluster.await_leader().to_string() != drained).then_some(()));
     let number: u32 = drained.parse().expect("a number");
-    wait::until("the node to be shown as drained", TIMEOUT, || (cluster.member(number)["drained"] == true).then_some(()));
+    wait::until("the node to be shown as drained", TIMEOUT, || {
+        (cluster.member(number)["drained"] == true).then_some(())
+    });
     cluster.run_as_operator(&["transfer-leader", &drained, "--yes"]).refused(1, "MEMBERSHIP");
     cluster.run_as_operator(&["restore", &drained]).ok();
     assert_eq!(cluster.member(number)["drained"], false, "the restore is visible immediately");

@@ -146,7 +146,10 @@ fn single_node_stops_when_it_reads_corrupt_data() {
     wait::until("the node to stop", TIMEOUT, || (!class.cluster.is_running(1)).then_some(()));
     let log = class.cluster.log(1);
     assert!(log.contains("this node read damaged data"), "{log}");
-    let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("the log gives the reason for stopping");
+    let last = log
+        .lines()
+        .rfind(|line| line.starts_with("lectern-server stops"))
+        .expect("the log gives the reason for stopping");
     assert!(last.contains("No other node has a copy: keep the data directory"), "{last}");
     assert!(!last.contains("remove"), "{last}");
 }

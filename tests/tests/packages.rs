@@ -74,7 +74,10 @@ impl UnprivilegedUser {
     fn run_demo_workflow(&self) {
         let terminal_output = self.run("TERM=xterm script -qec 'lectern-demo --no-tui' /dev/null").ok().stdout;
         assert!(terminal_output.contains("Three nodes are running"), "{terminal_output}");
-        assert!(!terminal_output.contains("Automatic tests"), "the demo must not wait for automatic tests: {terminal_output}");
+        assert!(
+            !terminal_output.contains("Automatic tests"),
+            "the demo must not wait for automatic tests: {terminal_output}"
+        );
         let last = self.run("lectern-demo --no-tui --json").ok().stdout;
         let demo: Value = serde_json::from_str(last.lines().last().unwrap_or_default()).expect("one JSON object");
         let nodes: Vec<&str> = demo["nodes"].as_array().expect("nodes").iter().filter_map(Value::as_str).collect();
@@ -121,7 +124,8 @@ fn installed_demo_runs_without_root() {
         assert!(installed.contains("not a gate yet"), "{installed}");
         let same = packages.run("diff -r anywhere/*/ root/usr && echo same");
         assert_eq!(same.ok().stdout, "same\n", "both hold the same files");
-        let users = fs::read_to_string(packages.folder.path().join("root/etc/passwd")).expect("the passwd file was created");
+        let users =
+            fs::read_to_string(packages.folder.path().join("root/etc/passwd")).expect("the passwd file was created");
         assert!(users.contains("\nlectern:") || users.starts_with("lectern:"), "{users}");
         programs = packages.folder.path().join("root/usr/bin");
     }
@@ -134,8 +138,8 @@ fn installed_demo_runs_without_root() {
         assert!(text.contains(".SH SYNOPSIS"), "{page}: {text}");
     }
     for package in ["lectern", "lectern-server", "lectern-tutor", "lectern-runner", "lectern-ssh"] {
-        let notices =
-            fs::read_to_string(unpacked.join("share/doc").join(package).join("copyright")).expect("the packaged file exists");
+        let notices = fs::read_to_string(unpacked.join("share/doc").join(package).join("copyright"))
+            .expect("the packaged file exists");
         assert!(notices.contains("tokio 1.") && notices.contains("Permission is hereby granted"), "{package}");
     }
 }

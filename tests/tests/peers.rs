@@ -118,7 +118,10 @@ fn peer_without_cluster_secret_is_refused() {
         let (log, metrics) = (cluster.log(node), cluster.metrics(node));
         assert!(log.contains(" TRACE "), "trace logging is enabled");
         for secret in [text(&genesis, "cluster_secret"), text(&genesis, "admin_code_hash")] {
-            assert!(!log.contains(secret) && !metrics.contains(secret), "node {node} leaked a secret in its log or metrics");
+            assert!(
+                !log.contains(secret) && !metrics.contains(secret),
+                "node {node} leaked a secret in its log or metrics"
+            );
         }
     }
     cluster.assert_none_stopped();

@@ -138,7 +138,11 @@ fn multi_course_roster_import_matches_preview() {
         usernames(&class.instructor.run(&["roster", "list", course, "--role", "student"]).json(), "enrollments")
     };
     let preview = class.admin.run(&[&import[..], &["--preview"]].concat()).json();
-    assert_eq!((students("cs101"), students("hist1")), (vec!["ada".to_owned()], Vec::new()), "the preview changes nothing");
+    assert_eq!(
+        (students("cs101"), students("hist1")),
+        (vec!["ada".to_owned()], Vec::new()),
+        "the preview changes nothing"
+    );
     let done = class.admin.run(&import).json();
     assert_eq!(done["rows"], preview["rows"]);
     for (field, count) in [("invited", 2), ("enrolled", 3), ("unchanged", 1)] {

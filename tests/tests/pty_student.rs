@@ -131,7 +131,11 @@ fn home_screen_and_drafts_work_offline() {
         let mut files = fs::read_dir(&folder).ok()?.flatten();
         files.find(|file| file.path().extension().is_some_and(|kind| kind == "json"))
     });
-    assert_eq!(file.metadata().expect("the file exists").permissions().mode() & 0o777, 0o600, "only the owner can read the file");
+    assert_eq!(
+        file.metadata().expect("the file exists").permissions().mode() & 0o777,
+        0o600,
+        "only the owner can read the file"
+    );
     terminal.keys("q");
     assert_eq!(terminal.exit(), Exit::code(0));
     class.cluster.kill(1);
@@ -245,10 +249,7 @@ fn offline_submission_is_sent_on_next_start() {
     let submitted_at = Instant::now();
     terminal.keys("y");
     terminal.wait_for("NOT submitted. It is queued on this machine");
-    assert!(
-        submitted_at.elapsed() < Duration::from_secs(15),
-        "the work is queued before the 30 s call deadline"
-    );
+    assert!(submitted_at.elapsed() < Duration::from_secs(15), "the work is queued before the 30 s call deadline");
     terminal.signal(Signal::KILL);
     assert_eq!(terminal.exit().signal.as_deref(), Some("Killed"));
     class.cluster.start_all();

@@ -11,8 +11,11 @@ fn python_example_lists_courses() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = tempfile::tempdir().expect("a temporary folder");
     let guide = fs::read_to_string(root.join("docs/api.md")).expect("docs/api.md is readable");
-    let program =
-        guide.split("```python\n").nth(1).and_then(|rest| rest.split("```").next()).expect("the guide has a Python example");
+    let program = guide
+        .split("```python\n")
+        .nth(1)
+        .and_then(|rest| rest.split("```").next())
+        .expect("the guide has a Python example");
     fs::write(folder.path().join("courses.py"), program).expect("the folder is writable");
     let mut protoc = Command::new("bash");
     protoc.current_dir(&root).env("OUT", folder.path());

@@ -181,7 +181,8 @@ impl ReleasedCluster {
         for node in 1..=3 {
             let config = dir.path().join(format!("node{node}/server.toml"));
             let text = fs::read_to_string(&config).expect("each node has a config file");
-            fs::write(&config, text.replace("@DIR@", dir.path().to_str().expect("UTF-8"))).expect("the config is writable");
+            fs::write(&config, text.replace("@DIR@", dir.path().to_str().expect("UTF-8")))
+                .expect("the config is writable");
         }
         let mut stored = Self { release, dir, endpoints: String::new() };
         stored.script("start").ok();
@@ -270,7 +271,8 @@ fn check_term(release: Release) {
     let mut found = Vec::new();
     for row in read_tsv(&release.file("questions.tsv")) {
         let [file, command] = row.as_slice() else { panic!("two columns: {row:?}") };
-        let expected = fs::read_to_string(release.file("term").join(file)).expect("each query has an expected output file");
+        let expected =
+            fs::read_to_string(release.file("term").join(file)).expect("each query has an expected output file");
         let mut args: Vec<&str> = command.split(' ').collect();
         if let Some(name) = file.strip_suffix(".sha256") {
             let folder = stored.dir.path().join(name);

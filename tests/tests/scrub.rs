@@ -76,7 +76,10 @@ fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf
 /// Checks that the node's shutdown message names the damaged file and tells the operator what to do.
 fn assert_damage_reported(class: &Class, path: &Path) {
     let log = class.cluster.log(1);
-    let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("the log gives the reason for stopping");
+    let last = log
+        .lines()
+        .rfind(|line| line.starts_with("lectern-server stops"))
+        .expect("the log gives the reason for stopping");
     assert!(last.contains(&path.display().to_string()), "{last}");
     let what_to_do = format!("keep the data directory {},", class.cluster.data_dir(1).display());
     assert!(last.contains("No other node has a copy") && last.contains(&what_to_do), "{last}");
@@ -85,8 +88,10 @@ fn assert_damage_reported(class: &Class, path: &Path) {
 fn assert_corruption_detected(folder: &str, suffix: &str) {
     let mut class = scrubbing_class();
     // Retry if a compaction deletes the corrupted file before the scrub reads it.
-    let path =
-        std::iter::repeat_with(|| corrupt_file(&mut class, folder, suffix)).flatten().next().expect("the iterator is infinite");
+    let path = std::iter::repeat_with(|| corrupt_file(&mut class, folder, suffix))
+        .flatten()
+        .next()
+        .expect("the iterator is infinite");
     assert_damage_reported(&class, &path);
 }
 

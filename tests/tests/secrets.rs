@@ -58,7 +58,10 @@ fn secrets_never_appear_in_logs_or_output() {
     let genesis: Value = serde_json::from_str(&genesis).expect("JSON");
     add("the cluster's secret", text(&genesis["cluster_secret"]));
     let data = class.cluster.data_dir(1);
-    add("the operators' key", fs::read_to_string(data.join("operator.key")).expect("the file is readable").trim().to_owned());
+    add(
+        "the operators' key",
+        fs::read_to_string(data.join("operator.key")).expect("the file is readable").trim().to_owned(),
+    );
     for key in ["node-1.key", "ca.key"] {
         for line in pem_body_lines(&class.cluster.certs_dir().join(key)) {
             add(key, line);

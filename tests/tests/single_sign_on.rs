@@ -66,7 +66,8 @@ impl SignInProcess {
     }
 
     fn paste(mut self, address: &str) -> RunResult {
-        writeln!(self.child.stdin.as_mut().expect("the stream is piped"), "{address}").expect("standard input is writable");
+        writeln!(self.child.stdin.as_mut().expect("the stream is piped"), "{address}")
+            .expect("standard input is writable");
         self.finish()
     }
 
@@ -251,10 +252,12 @@ fn sign_in_check_verifies_tls_and_client_secret() {
         command.args(["sign-in", "check", "--browser", "--config"]).arg(cluster.path("check.toml"));
         let piped = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = piped.spawn().expect("the program starts");
-        let mut stdout = BufReader::new(child.stdout.take().expect("the stream is piped")).lines().map_while(Result::ok);
+        let mut stdout =
+            BufReader::new(child.stdout.take().expect("the stream is piped")).lines().map_while(Result::ok);
         if let Some(url) = stdout.find(|line| line.starts_with("  http")) {
             let address = provider.browse("ines", url.trim(), None);
-            writeln!(child.stdin.as_mut().expect("the stream is piped"), "{address}").expect("standard input is writable");
+            writeln!(child.stdin.as_mut().expect("the stream is piped"), "{address}")
+                .expect("standard input is writable");
         }
         let stdout: String = stdout.collect();
         stdout + &String::from_utf8_lossy(&child.wait_with_output().expect("the program ends").stderr)

@@ -57,7 +57,11 @@ impl Fixture {
             let is_in_time = !fixture.class.cluster.log(fixture.behind).contains(STAGED);
             is_in_time.then_some((fixture, transfer))
         };
-        std::iter::repeat_with(interrupt).take(MAX_TRIES).flatten().next().expect("a snapshot transfer is interrupted in time")
+        std::iter::repeat_with(interrupt)
+            .take(MAX_TRIES)
+            .flatten()
+            .next()
+            .expect("a snapshot transfer is interrupted in time")
     }
 
     /// Returns the status that a node reports for itself, or `None` if it doesn't respond.
@@ -163,7 +167,9 @@ fn snapshot_waits_for_free_disk_space() {
         let log = fixture.class.cluster.log(fixture.behind);
         (log.contains("MiB free, but the rest of the snapshot needs")).then_some(())
     });
-    wait::until("the partial snapshot to be removed", TIMEOUT, || (!data.join("staging/partial").exists()).then_some(()));
+    wait::until("the partial snapshot to be removed", TIMEOUT, || {
+        (!data.join("staging/partial").exists()).then_some(())
+    });
     fixture.class.cluster.assert_none_stopped();
     assert!(fixture.status(fixture.behind).is_some(), "the node keeps running");
     disk.resize(512);

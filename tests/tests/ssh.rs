@@ -349,7 +349,9 @@ fn password_throttling_is_per_client_address() {
     let is_throttled = |address: &str| {
         let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).arg(format!("-b{address}")).start();
         terminal.wait_for("Username");
-        wait::until("the guesser's backoff to expire", TIMEOUT, || (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(()));
+        wait::until("the guesser's backoff to expire", TIMEOUT, || {
+            (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(())
+        });
         wait::until("the guesser's backoff to expire", TIMEOUT, || {
             (attempt(&guesser, "wrong") == "TOO_MANY_ATTEMPTS").then_some(())
         });

@@ -336,7 +336,8 @@ fn run_quiz(class: &mut Class, students: &[Person; 3]) {
         assert_eq!(finishing.finish().json()["score"], correct_count.to_string());
     }
 
-    let via_restarted = class.instructor.via(&class.cluster.restart_and_catch_up(killed_node.expect("a node was killed")));
+    let via_restarted =
+        class.instructor.via(&class.cluster.restart_and_catch_up(killed_node.expect("a node was killed")));
     assert_eq!(via_restarted.run_line("quiz results cs101/quiz1").column("attempts", "score"), ["4", "3", "2"]);
     let statistics = via_restarted.run_line("quiz statistics cs101/quiz1").json();
     assert_eq!(statistics["items"][0]["chosen"], json!([0, 3, 0]), "{statistics}");

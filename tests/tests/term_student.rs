@@ -272,7 +272,10 @@ fn export_own_data(class: &mut Class, grace: &Person) {
     grace.via(&via_restarted).run_line("own-data mine").ok();
     let work = grace.inside("clock").folder().join("measurements.bin");
     let exported = grace.folder().join("mine/cs101/clock/attempt-1/measurements.bin");
-    assert!(fs::read(exported).expect("the file is readable") == fs::read(work).expect("the file is readable"), "the copy matches the original");
+    assert!(
+        fs::read(exported).expect("the file is readable") == fs::read(work).expect("the file is readable"),
+        "the copy matches the original"
+    );
     for (file, expected) in
         [("questions.json", "Has it two hands?"), ("grades.json", "It ticks."), ("mastery.json", "secure")]
     {

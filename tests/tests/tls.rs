@@ -126,15 +126,16 @@ fn authenticates_operator_by_certificate() {
         monitor.run(&["members", "history", "--cert", &expired.0, "--key", &expired.1]).refused(1, "LOCAL_FILE");
     assert!(error["error"]["message"].as_str().is_some_and(|why| why.contains("it expired on")), "{error}");
     // If the client sends an expired certificate without checking it, the node refuses the certificate too.
-    let certificate = OwnCertificate::load(expired.0.as_ref(), expired.1.as_ref()).expect("the certificate and key load");
+    let certificate =
+        OwnCertificate::load(expired.0.as_ref(), expired.1.as_ref()).expect("the certificate and key load");
     let options = ClientOptions { certificate: Some(certificate), ..ClientOptions::new([cluster.endpoint(1)]) };
     let unchecked_call = async { Client::connect(options).expect("the address is valid").status().await };
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(unchecked_call).expect_err("the certificate has expired");
     await_log_line(&cluster, 1, &["refused a connection", "it expired on", "127."]);
     let elsewhere = tempfile::tempdir().expect("a temporary folder");
-    let foreign_ca =
-        Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1)).expect("a second CA can be created");
+    let foreign_ca = Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1))
+        .expect("a second CA can be created");
     status(&issue_operator_cert(&foreign_ca, "ada", ValidityPeriod::days(1))).refused(UNREACHABLE, "UNTRUSTED");
     await_log_line(&cluster, 1, &["refused a connection", "no trusted certificate authority signed it"]);
 }
@@ -195,11 +196,13 @@ fn peer_listener_accepts_only_cluster_nodes() {
     let node = |authority: &Authority, dir: &Path, number, term| {
         let issued = authority.issue_node(number, &[], term, true).expect("the folder is writable");
         let own = Paths { certificate: issued.certificate, key: issued.key, authorities: vec![dir.join("ca.pem")] };
-        OwnCertificate::load(&own.certificate, &own.key).map(|identity| (own, identity)).expect("the certificate and key load")
+        OwnCertificate::load(&own.certificate, &own.key)
+            .map(|identity| (own, identity))
+            .expect("the certificate and key load")
     };
     let elsewhere = tempfile::tempdir().expect("a temporary folder");
-    let foreign_ca =
-        Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1)).expect("a second CA can be created");
+    let foreign_ca = Authority::create(elsewhere.path(), authority.cluster(), ValidityPeriod::days(1))
+        .expect("a second CA can be created");
     foreign_ca.issue_node(3, &[], ValidityPeriod::days(1), false).expect("the folder is writable");
     let (_, foreign_cert) = node(&foreign_ca, elsewhere.path(), 3, ValidityPeriod::days(1));
     handshake(as_program(Some(foreign_cert))).expect_err("a certificate from another CA is rejected");

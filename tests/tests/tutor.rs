@@ -194,7 +194,11 @@ fn withholds_answer_to_open_quiz_question() {
     assert!(reply.contains("as long as the condition") && !reply.contains("three times"), "{reply}");
 
     let reply = tutored.ask("When does a while loop end?");
-    assert_eq!(reply.last().expect("an end")["answer"]["level"], "full_explanation", "a question outside the quiz is explained fully");
+    assert_eq!(
+        reply.last().expect("an end")["answer"]["level"],
+        "full_explanation",
+        "a question outside the quiz is explained fully"
+    );
 }
 
 #[test]

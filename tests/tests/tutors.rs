@@ -125,7 +125,8 @@ fn delegation_token_only_reads_one_material() {
     assert_eq!(read("notes").expect("the delegated token can read the source material").total_pages, 1);
     assert!(read("solutions").expect_err("other materials are out of scope").is_refused_for("NOT_FOUND"));
     let create_token = v1::CreateTokenRequest { name: "for a year".into(), ..Default::default() };
-    let refused = runtime.block_on(delegated_client.call(create_token)).expect_err("a delegated token cannot create tokens");
+    let refused =
+        runtime.block_on(delegated_client.call(create_token)).expect_err("a delegated token cannot create tokens");
     assert_eq!(refused.reason(), "NOT_SIGNED_IN");
 }
 

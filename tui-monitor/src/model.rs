@@ -464,7 +464,11 @@ mod tests {
         let numbers = |model: &Model| model.shown().rows().iter().map(|row| row.number).collect::<Vec<_>>();
         assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)]);
         model.record_answer(no_answer(1, "connection refused"), 2_000);
-        assert_eq!(numbers(&model), [Some(1), Some(2), Some(3)], "the stale address stays hidden when no node responds");
+        assert_eq!(
+            numbers(&model),
+            [Some(1), Some(2), Some(3)],
+            "the stale address stays hidden when no node responds"
+        );
     }
 
     #[test]

@@ -299,7 +299,11 @@ mod tests {
         let found = find(&fixture.files("zoe"), "zoe").unwrap();
         assert_eq!(found, Some(LocalDraft { base: LOST_REVISION, ..draft.clone() }));
         replace(&fixture.files("zoe")[0], &draft).unwrap();
-        assert_eq!(find(&fixture.files("zoe"), "zoe").unwrap(), Some(draft), "a draft saved after the restore keeps its base");
+        assert_eq!(
+            find(&fixture.files("zoe"), "zoe").unwrap(),
+            Some(draft),
+            "a draft saved after the restore keeps its base"
+        );
     }
 
     #[test]

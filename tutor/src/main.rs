@@ -185,7 +185,10 @@ mod tests {
     #[test]
     fn systemd_unit_arguments_are_valid() {
         let unit = include_str!("../../data/ops/systemd/lectern-tutor.service");
-        let call = unit.lines().find_map(|line| line.strip_prefix("ExecStart=/usr/bin/")).expect("the unit has an ExecStart line");
+        let call = unit
+            .lines()
+            .find_map(|line| line.strip_prefix("ExecStart=/usr/bin/"))
+            .expect("the unit has an ExecStart line");
         Cli::try_parse_from(call.split(' ')).expect("the ExecStart arguments parse");
     }
 

@@ -293,7 +293,11 @@ mod tests {
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(2, 2, 5)]).leader, Some(2));
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(3, 1, 4)]).leader, None);
         assert_eq!(Cluster::from_views(&[view(1, 1, 5)]).leader, None, "one of three is no majority");
-        assert_eq!(Cluster::from_views(&[view(1, 1, 5), view(1, 1, 5)]).leader, None, "duplicate views of a node count once");
+        assert_eq!(
+            Cluster::from_views(&[view(1, 1, 5), view(1, 1, 5)]).leader,
+            None,
+            "duplicate views of a node count once"
+        );
     }
 
     fn with_members(mut view: GetStatusResponse, members: &[(u64, MemberStanding)]) -> GetStatusResponse {
@@ -330,7 +334,11 @@ mod tests {
         let cluster = Cluster::from_views(&views);
         assert_eq!(cluster.nodes.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
         assert!(cluster.member_status(4).is_none() && cluster.membership.as_ref().unwrap().seen_by_leader);
-        assert_eq!(cluster.outside.keys().copied().collect::<Vec<_>>(), [4], "the removed node is listed as a non-member");
+        assert_eq!(
+            cluster.outside.keys().copied().collect::<Vec<_>>(),
+            [4],
+            "the removed node is listed as a non-member"
+        );
         assert_eq!(cluster.json()["outside"][0]["node"], 4);
     }
 

@@ -362,7 +362,10 @@ mod tests {
         let directory = started(SubmissionType::Directory);
         assert!(directory.starter.should_omit(&file("data.zip", "zip")));
         assert!(!directory.starter.should_omit(&file("data.zip", "mine")));
-        assert!(!directory.starter.should_omit(&file("data/a.txt", "a")), "unpacked files are kept so the submission runs");
+        assert!(
+            !directory.starter.should_omit(&file("data/a.txt", "a")),
+            "unpacked files are kept so the submission runs"
+        );
         let files = started(SubmissionType::Files);
         assert!(
             files.starter.should_omit(&file("data/a.txt", "a")) && files.starter.should_omit(&file("more/b.txt", "b"))

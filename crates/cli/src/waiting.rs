@@ -46,7 +46,8 @@ mod tests {
 
     #[test]
     fn notice_is_due_after_delay() {
-        let since = |seconds| Instant::now().checked_sub(Duration::from_secs(seconds)).expect("uptime exceeds the offset");
+        let since =
+            |seconds| Instant::now().checked_sub(Duration::from_secs(seconds)).expect("uptime exceeds the offset");
         let left = |seconds| time_until_notice(&Link::Retrying { since: since(seconds), reason: "no leader".into() });
         assert!(left(0).is_some_and(|left| !left.is_zero()));
         assert_eq!(left(4), Some(Duration::ZERO));

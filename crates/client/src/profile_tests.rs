@@ -92,7 +92,11 @@ fn owner_is_kept_when_sign_in_has_no_cluster_id() {
     profiles.record_sign_in("default", &ClusterTrust::default(), "", &connected.endpoints).unwrap();
     assert_eq!(profiles.owner("default", "ada", None), "ada in C1");
     profiles.record_sign_in("default", &ClusterTrust::default(), "", &["127.0.0.1:2".into()]).unwrap();
-    assert_eq!(profiles.profile("default").unwrap().unwrap().cluster_id, None, "the cluster at the new address is unknown");
+    assert_eq!(
+        profiles.profile("default").unwrap().unwrap().cluster_id,
+        None,
+        "the cluster at the new address is unknown"
+    );
 }
 
 #[test]

@@ -61,7 +61,11 @@ async fn rerun_does_not_duplicate_announcement() {
 
     cluster.heal();
     let client = cluster.client(&[0]);
-    assert_eq!(fixture.post(&client, "Room 3").await.unwrap().continued_from_ms, None, "a different announcement is not a retry");
+    assert_eq!(
+        fixture.post(&client, "Room 3").await.unwrap().continued_from_ms,
+        None,
+        "a different announcement is not a retry"
+    );
     let again = fixture.post(&client, "Room 2").await.unwrap();
     assert!(again.continued_from_ms.is_some());
     assert_eq!(again.response.announcement.unwrap().announcement_id, "A0");
@@ -86,7 +90,10 @@ async fn rerun_succeeds_when_deletion_was_already_applied() {
     cluster.heal();
     let client = cluster.client(&[0]);
     delete(&client).await.unwrap();
-    assert!(delete(&client).await.unwrap_err().is_refused_for("NOT_FOUND"), "repeating an acknowledged delete is a new request");
+    assert!(
+        delete(&client).await.unwrap_err().is_refused_for("NOT_FOUND"),
+        "repeating an acknowledged delete is a new request"
+    );
     assert_eq!(fixture.pending_writes(), 0);
 }
 

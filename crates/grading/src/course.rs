@@ -223,9 +223,17 @@ mod tests {
         let exam = group(40, 0, vec![work(Some(25), 50)]);
         assert_eq!(totals(&[homework.clone(), exam]), both("74.00", "74.00"));
         let unweighted = group(0, 0, vec![work(Some(0), 1_000)]);
-        assert_eq!(totals(&[homework.clone(), unweighted]), both("90.00", "90.00"), "a group without weight doesn't count");
+        assert_eq!(
+            totals(&[homework.clone(), unweighted]),
+            both("90.00", "90.00"),
+            "a group without weight doesn't count"
+        );
         let only_extra = group(40, 0, vec![work(Some(5), 0)]);
-        assert_eq!(totals(&[homework, only_extra]), both("90.00", "90.00"), "a group with no possible points doesn't count");
+        assert_eq!(
+            totals(&[homework, only_extra]),
+            both("90.00", "90.00"),
+            "a group with no possible points doesn't count"
+        );
     }
 
     #[test]
@@ -237,8 +245,16 @@ mod tests {
         let graded =
             |exam, extra| [group(40, 0, vec![work(Some(9), 10)]), group(60, 0, vec![work(exam, 10)]), bonus(extra)];
         assert_eq!(totals(&graded(Some(8), Some(10))), both("89.00", "89.00"));
-        assert_eq!(totals(&graded(Some(8), None)), both("84.00", "84.00"), "skipping the bonus doesn't lower the total");
-        assert_eq!(totals(&graded(None, Some(10))), both("95.00", "41.00"), "the bonus adds 5 % before the exam is graded");
+        assert_eq!(
+            totals(&graded(Some(8), None)),
+            both("84.00", "84.00"),
+            "skipping the bonus doesn't lower the total"
+        );
+        assert_eq!(
+            totals(&graded(None, Some(10))),
+            both("95.00", "41.00"),
+            "the bonus adds 5 % before the exam is graded"
+        );
         assert_eq!(totals(&[bonus(Some(10))]), both("none", "none"), "a bonus alone gives no total");
         assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 20)]), bonus(Some(2))]), both("50.00", "50.00"), "10 of 20");
     }

@@ -114,6 +114,10 @@ mod tests {
         assert_eq!(totals.course.r#final, Some(Percent(3_667)), "11 of 30");
         assert_eq!(totals.course.groups.len(), 2);
         let again = plan.totals(&[Mark::default(); 4]);
-        assert_eq!((again.course.current, again.dropped), (None, vec![false; 4]), "no state carries over from the previous call");
+        assert_eq!(
+            (again.course.current, again.dropped),
+            (None, vec![false; 4]),
+            "no state carries over from the previous call"
+        );
     }
 }

@@ -55,7 +55,8 @@ fn quartile(sorted: &[i64], quarters: usize) -> i64 {
 
 /// Divides two numbers, rounding half up.
 fn div_half_up(numerator: i128, denominator: i128) -> i64 {
-    i64::try_from((2 * numerator + denominator).div_euclid(2 * denominator)).expect("the result lies between two i64 values")
+    i64::try_from((2 * numerator + denominator).div_euclid(2 * denominator))
+        .expect("the result lies between two i64 values")
 }
 
 /// Counts the percentages in each bucket. The buckets start at 0, 10, …, 90 and 100 %.

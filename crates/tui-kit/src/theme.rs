@@ -376,7 +376,11 @@ mod tests {
     fn hints_are_grey_only_when_readable() {
         let dim = |at: usize| Theme::for_background(SCHEMES[at].ground(), None).dim.fg;
         assert!(matches!((dim(0), dim(1)), (Some(Color::Indexed(232..)), Some(Color::Indexed(232..)))));
-        assert_eq!((SCHEMES[2].name, dim(2)), ("Solarized Dark", None), "the scheme has too little contrast for dimming");
+        assert_eq!(
+            (SCHEMES[2].name, dim(2)),
+            ("Solarized Dark", None),
+            "the scheme has too little contrast for dimming"
+        );
     }
 
     #[test]

@@ -98,7 +98,8 @@ static GENESIS: LazyLock<Tables> = LazyLock::new(|| {
     let mut tables =
         Tables(vec![Arc::default(); ALL_TABLES.iter().map(|table| *table as usize + 1).max().unwrap_or(0)]);
     for table in ALL_TABLES {
-        let rows = world.store.range(*table, &[], None, Order::Ascending, usize::MAX).expect("in-memory reads cannot fail");
+        let rows =
+            world.store.range(*table, &[], None, Order::Ascending, usize::MAX).expect("in-memory reads cannot fail");
         for (key, value) in &rows {
             tables.put(*table, key, Some(value));
         }

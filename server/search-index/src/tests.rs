@@ -266,7 +266,10 @@ async fn index_panic_is_returned_as_error() {
     assert!(run_blocking(|| Ok(is_index_thread())).await.unwrap());
     let error = run_blocking(|| -> Result<(), SearchError> { panic!("a text that it cannot bear") }).await.unwrap_err();
     assert!(matches!(error, IndexError::Task(_)), "{error}");
-    assert!(!tokio::task::spawn_blocking(is_index_thread).await.unwrap(), "the index thread flag is reset after a panic");
+    assert!(
+        !tokio::task::spawn_blocking(is_index_thread).await.unwrap(),
+        "the index thread flag is reset after a panic"
+    );
     let tantivy_thread = std::thread::Builder::new().name("merge_thread_0".into()).spawn(is_index_thread).unwrap();
     assert!(tantivy_thread.join().unwrap());
 }

@@ -132,7 +132,10 @@ fn node_can_delete_files_during_backup() {
     let repository = Repository::open(&node.repository(), PASSPHRASE, Access::Write).unwrap();
     let start_backup = |max_open_files| PendingBackup::start(&repository, &node.node(), false, max_open_files).unwrap();
     let locking_backup = start_backup(RESERVED_DESCRIPTORS);
-    assert!(matches!(DataDir::lock(&node.node()), Err(DataDirError::Locked(_))), "a low open-file limit makes the backup hold the lock");
+    assert!(
+        matches!(DataDir::lock(&node.node()), Err(DataDirError::Locked(_))),
+        "a low open-file limit makes the backup hold the lock"
+    );
     drop(locking_backup);
     let pending = start_backup(u64::MAX);
     assert!(!pending.remaining.is_empty());

@@ -57,7 +57,8 @@ impl Keys {
         let (mut master, mut salt) = ([0; KEY_BYTES], [0; KEY_BYTES]);
         getrandom::fill(&mut master)?;
         getrandom::fill(&mut salt)?;
-        let wrapping = wrapping_key(passphrase, &salt, MEMORY_KIB, PASSES, LANES).expect("the argon2 parameters are valid");
+        let wrapping =
+            wrapping_key(passphrase, &salt, MEMORY_KIB, PASSES, LANES).expect("the argon2 parameters are valid");
         let mut sealed = master.to_vec();
         // The salt is new, so the wrapping key is used only once and a fixed nonce is safe.
         new_cipher(&wrapping)

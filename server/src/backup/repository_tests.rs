@@ -116,7 +116,11 @@ fn only_a_writer_opens_the_lock_file_for_writing() {
         let flags = rustix::fs::fcntl_getfl(lock(&root, access).unwrap()).unwrap();
         flags.contains(rustix::fs::OFlags::RDWR)
     };
-    assert_eq!([Access::Write, Access::Read].map(writable), [true, false], "read access doesn't need a writable repository");
+    assert_eq!(
+        [Access::Write, Access::Read].map(writable),
+        [true, false],
+        "read access doesn't need a writable repository"
+    );
 }
 
 #[test]

@@ -498,7 +498,11 @@ mod tests {
         members.apply(at(5, 0), token(7, 2));
         assert!(enrolled_id(members.apply(at(6, 1), enrol("d4", 8))).unwrap_err().contains("does not know"));
         assert!(enrolled_id(members.apply(at(6, HOUR_MS), enrol("d4", 7))).unwrap_err().contains("expired"));
-        assert_eq!(enrolled_id(members.apply(at(7, HOUR_MS - 1), enrol("d4", 7))), Ok(4), "rejected requests don't use up the token");
+        assert_eq!(
+            enrolled_id(members.apply(at(7, HOUR_MS - 1), enrol("d4", 7))),
+            Ok(4),
+            "rejected requests don't use up the token"
+        );
         members.apply(at(8, 2), by_ada(Kind::RevokeJoinToken(vec![7; 32])));
         assert!(enrolled_id(members.apply(at(9, 3), enrol("d5", 7))).unwrap_err().contains("does not know"));
         assert!(members.tokens().is_empty());

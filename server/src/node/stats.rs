@@ -321,7 +321,11 @@ mod tests {
             recent.add(start + Duration::from_secs(1), Duration::from_micros(micros));
         }
         assert_eq!(recent.percentiles(start + Duration::from_secs(10)), Some((51, 100)));
-        assert_eq!(recent.percentiles(start + Duration::from_secs(11)), Some((50, 99)), "the oldest sample has left the window");
+        assert_eq!(
+            recent.percentiles(start + Duration::from_secs(11)),
+            Some((50, 99)),
+            "the oldest sample has left the window"
+        );
         assert_eq!(recent.percentiles(start + Duration::from_secs(12)), None);
     }
 

@@ -92,7 +92,11 @@ mod tests {
         let mut duplicates = DuplicateProcesses::default();
         let now = Instant::now();
         assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()));
-        assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()), "the same process can open a second stream");
+        assert_eq!(
+            duplicates.open_stream(2, b"one", "10.0.0.2:7601", now),
+            Ok(()),
+            "the same process can open a second stream"
+        );
         let refused = duplicates.open_stream(2, b"two", "10.0.0.9:7601", now).unwrap_err();
         assert!(refused.contains("10.0.0.2:7601"), "{refused}");
         duplicates.close_stream(2, b"two");
@@ -101,10 +105,7 @@ mod tests {
         duplicates.close_stream(2, b"one");
         assert_eq!(duplicates.open_stream(2, b"two", "10.0.0.2:7601", now), Ok(()));
         duplicates.close_stream(2, b"one");
-        assert!(
-            duplicates.open_stream(2, b"one", "", now).is_err(),
-            "a stale close doesn't affect the new process"
-        );
+        assert!(duplicates.open_stream(2, b"one", "", now).is_err(), "a stale close doesn't affect the new process");
     }
 
     #[test]

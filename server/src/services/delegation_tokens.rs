@@ -232,7 +232,11 @@ mod tests {
         rotate_salt(&mut world, 2);
         let read = |token: &str, now_ms| authorize(&world, token, ReadPagesRequest::PATH, now_ms);
         let later_ms = world.now_ms + GRACE_MS;
-        assert_eq!(read(&before, later_ms - 1), Some(notes_delegation()), "the old token is valid during the grace period");
+        assert_eq!(
+            read(&before, later_ms - 1),
+            Some(notes_delegation()),
+            "the old token is valid during the grace period"
+        );
         assert_eq!(read(&before, later_ms), None);
         assert_eq!(read(&draft_token(&removed_node, &delegation_tokens, later_ms), later_ms), None);
         assert_eq!(read(&draft_token(&world, &delegation_tokens, later_ms), later_ms), Some(notes_delegation()));

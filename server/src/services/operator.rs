@@ -162,13 +162,19 @@ mod tests {
             ada().sign_request(&mut request, &prover, NOW);
             Operator::require(&request, &prover, true, |node| node == 2, &[NOW])
         };
-        assert!(signed_call_from(None).unwrap_err().message().contains("certificate"), "the key alone doesn't authorise an operator");
+        assert!(
+            signed_call_from(None).unwrap_err().message().contains("certificate"),
+            "the key alone doesn't authorise an operator"
+        );
         assert_eq!(signed_call_from(Some(node())).unwrap(), ada());
         let removed = Name::Node { cluster: "c".into(), node: 2 };
         assert!(signed_call_from(Some(removed)).is_err(), "a removed node's certificate is rejected");
         let direct = request_from(DrainNodeRequest::default(), Some(operator()));
         assert_eq!(Operator::require(&direct, &prover, true, no_node_left, &[NOW]).unwrap(), ada());
         let node_itself = request_from(DrainNodeRequest::default(), Some(node()));
-        assert!(Operator::require(&node_itself, &prover, true, no_node_left, &[NOW]).is_err(), "a node can't act as an operator");
+        assert!(
+            Operator::require(&node_itself, &prover, true, no_node_left, &[NOW]).is_err(),
+            "a node can't act as an operator"
+        );
     }
 }

@@ -38,7 +38,11 @@ fn added_members_are_kept_after_restart() {
     let token = lab.token(2);
     for machine in [2, 3] {
         assert_eq!(lab.join(machine, &token).unwrap().node, machine as u64);
-        assert_eq!(lab.join(machine, "not even looked at").unwrap().node, machine as u64, "a node that has already joined keeps its id");
+        assert_eq!(
+            lab.join(machine, "not even looked at").unwrap().node,
+            machine as u64,
+            "a node that has already joined keeps its id"
+        );
         lab.start(machine);
     }
     lab.await_members(&[1, 2, 3], &[]);
@@ -79,7 +83,11 @@ fn rejects_invalid_join_tokens() {
     assert_refused(&forged, "does not know the join token");
     assert_eq!(lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap().node_id, 2);
     assert_refused(&token, "used up");
-    assert_eq!(lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap().node_id, 2, "a retried join gets the same node id");
+    assert_eq!(
+        lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap().node_id,
+        2,
+        "a retried join gets the same node id"
+    );
     let token_id = lab.operator_call(1, ListJoinTokensRequest {}).unwrap().tokens[0].token_id.clone();
     lab.operator_call(1, RevokeJoinTokenRequest { token_id }).unwrap();
     let revoked = lab.call(1, None, join_request(&token, FIRST_INCARNATION)).unwrap_err();
@@ -123,7 +131,10 @@ fn rejects_outdated_or_misconfigured_joiner() {
     let forged = format!("lcj_{}.{cluster}", "ab".repeat(32));
     let old = JoinRequest { max_feature_level: 0, ..join_request(&forged, INCARNATION) };
     let status = lab.call(1, None, old).unwrap_err();
-    assert!(status.message().contains("does not know the join token"), "an unknown token is rejected first: {status:?}");
+    assert!(
+        status.message().contains("does not know the join token"),
+        "an unknown token is rejected first: {status:?}"
+    );
     let tokens = lab.operator_call(1, ListJoinTokensRequest {}).unwrap().tokens;
     assert_eq!(tokens[0].uses_left, 1, "rejected joins don't consume the token");
 }

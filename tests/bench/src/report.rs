@@ -75,8 +75,10 @@ pub struct Comparison {
 impl Comparison {
     /// Compares Lectern's result with etcd's. Panics if `name` is not in `TARGETS`.
     pub fn new(name: &str, ours: Option<f64>, other: Option<f64>) -> Self {
-        let (name, unit, target) =
-            TARGETS.into_iter().find(|(known, ..)| *known == name).expect("every compared metric has an entry in TARGETS");
+        let (name, unit, target) = TARGETS
+            .into_iter()
+            .find(|(known, ..)| *known == name)
+            .expect("every compared metric has an entry in TARGETS");
         Self { target: Some(target), ..Self::untargeted(name, unit, ours, other) }
     }
 

@@ -42,7 +42,9 @@ async fn run_child(options: &Options, seed: u64) -> std::io::Result<u8> {
     let mut child = command(options, seed)?.spawn()?;
     let child_stdin = child.stdin.take();
     let group = child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw);
-    let [interrupt, terminate, hangup] = &mut interrupts[..] else { unreachable!("three signal handlers were registered") };
+    let [interrupt, terminate, hangup] = &mut interrupts[..] else {
+        unreachable!("three signal handlers were registered")
+    };
     let status = tokio::select! {
         status = child.wait() => Some(status?),
         _ = interrupt.recv() => None,

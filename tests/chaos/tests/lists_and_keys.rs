@@ -71,7 +71,10 @@ fn appends_must_follow_real_time_order() {
 fn rejects_append_at_position_zero() {
     let found = list_violations(vec![add(0, 10, 1, 0)], vec![read(20, 30, &[1])]);
     assert!(found.contains("1 was acknowledged at 0, and places are counted from 1"), "{found}");
-    assert!(list_violations(vec![add(0, 10, 1, 0)], Vec::new()).contains("acknowledged at 0"), "the violation is found without any reads");
+    assert!(
+        list_violations(vec![add(0, 10, 1, 0)], Vec::new()).contains("acknowledged at 0"),
+        "the violation is found without any reads"
+    );
 }
 
 fn done(value: u64, position: u64) -> KeyAnswer {

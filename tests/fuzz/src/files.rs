@@ -46,7 +46,8 @@ pub(crate) fn table(bytes: &[u8]) {
     for line in &lines {
         let written = to_csv(b',', &[&line.cells[..]]);
         let text = str::from_utf8(&written).expect("the written CSV is UTF-8");
-        let again: Vec<Vec<String>> = split(text, b',').map(|line| line.expect("the written CSV parses").cells).collect();
+        let again: Vec<Vec<String>> =
+            split(text, b',').map(|line| line.expect("the written CSV parses").cells).collect();
         assert_eq!(again, [&line.cells[..]]);
         for cell in &line.cells {
             assert_eq!(fold(&fold(cell)), fold(cell));
@@ -215,9 +216,12 @@ pub(crate) fn canvas(bytes: &[u8]) {
         export
     };
     let Ok(mut converted) = lectern_archive::canvas::convert(Cursor::new(export)) else { return };
-    let mut writer = Writer::new(Cursor::new(Vec::new()), &converted.course).expect("the converted course can be written");
+    let mut writer =
+        Writer::new(Cursor::new(Vec::new()), &converted.course).expect("the converted course can be written");
     for file in writer.missing_files() {
-        writer.file(&converted.contents.read(&file).expect("the converted file is readable")).expect("writing to memory cannot fail");
+        writer
+            .file(&converted.contents.read(&file).expect("the converted file is readable"))
+            .expect("writing to memory cannot fail");
     }
     let written = writer.finish().expect("all files were added").into_inner();
     open(&written).unwrap_or_else(|error| panic!("{error}"));

@@ -696,7 +696,11 @@ mod tests {
         let refused = found("cs 101", "").unwrap_err();
         assert!(refused.contains("cs101-f25 and cs101") && refused.contains("give the term"), "{refused}");
         assert!(found("hist 1", "Autumn 2026").unwrap_err().contains("hist1 and hist1-b"));
-        assert_eq!((found("art1", "Autumn 2026").is_err(), found("art1", "")), (true, Ok("art1")), "last term's course matches only if no term is given");
+        assert_eq!(
+            (found("art1", "Autumn 2026").is_err(), found("art1", "")),
+            (true, Ok("art1")),
+            "last term's course matches only if no term is given"
+        );
         assert!(found("", "").is_err() && found("bio1", "").is_err() && found("art 1", "Autumn 2026").is_err());
     }
 

@@ -411,7 +411,8 @@ fn gradebook_loads_and_refreshes_by_page() {
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter");
     program.keys("6");
-    let first = program.take(|effect| matches!(effect, Effect::Read(Read::Gradebook(..)))).expect("the gradebook is requested");
+    let first =
+        program.take(|effect| matches!(effect, Effect::Read(Read::Gradebook(..)))).expect("the gradebook is requested");
     let Work::Program(effect) = &first.work else { panic!("{first:?}") };
     program.finish(&first, fake.answer(effect).expect("the cluster answers"));
     program.assert_shows("Ada Lovelace");

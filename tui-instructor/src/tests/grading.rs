@@ -248,11 +248,7 @@ fn prompts_user_if_grade_is_refused_while_quitting() {
     program.assert_shows("Leave with 1 grade not saved?");
     program.keys("y");
     assert!(program.app().has_ended());
-    assert_eq!(
-        (fake.grades.len(), fake.drafts.len()),
-        (0, 1),
-        "the grade stays a local draft and is not sent"
-    );
+    assert_eq!((fake.grades.len(), fake.drafts.len()), (0, 1), "the grade stays a local draft and is not sent");
 }
 
 #[test]
@@ -342,7 +338,11 @@ fn feedback_editor_never_overwrites_concurrent_edit() {
     program.type_text("!");
     keys(&mut program, &mut fake, "ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");
-    assert_eq!((&*request.feedback, request.base_revision), ("Well argued, and short.!", 5), "the save keeps its stale base revision");
+    assert_eq!(
+        (&*request.feedback, request.base_revision),
+        ("Well argued, and short.!", 5),
+        "the save keeps its stale base revision"
+    );
 }
 
 #[test]
@@ -385,11 +385,7 @@ fn grade_is_saved_with_revision_seen_when_typing() {
     program.settle(|effect| graded_by_another(effect, &mut fake));
     keys(&mut program, &mut fake, "ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");
-    assert_eq!(
-        (request.score, request.base_revision),
-        (7 * POINT, 0),
-        "the save keeps its stale base revision"
-    );
+    assert_eq!((request.score, request.base_revision), (7 * POINT, 0), "the save keeps its stale base revision");
 }
 
 #[test]

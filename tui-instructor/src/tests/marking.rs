@@ -460,7 +460,9 @@ fn written_quiz_answers_are_graded_like_rubric_criteria() {
     program.type_text("An example is missing.");
     program.keys("esc ctrl-s");
     let sent = program.take(|effect| matches!(effect, Effect::Marks { .. })).expect("the marks are sent");
-    let Work::Program(Effect::Marks { request, .. }) = &sent.work else { unreachable!("only a Marks effect was taken") };
+    let Work::Program(Effect::Marks { request, .. }) = &sent.work else {
+        unreachable!("only a Marks effect was taken")
+    };
     let marks: Vec<_> = request.marks.iter().map(|it| (&*it.criterion, it.points, &*it.comment)).collect();
     assert_eq!(marks, [("item-7", Some(2 * POINT), "An example is missing.")]);
 }

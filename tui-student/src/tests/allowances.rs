@@ -22,7 +22,10 @@ fn open_assignment(mine: v1::MySubmissionState) -> Harness<Student> {
 fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
     harness.settle(|effect| match effect {
         Effect::Read(Read::Assignment(place)) => {
-            let found = assignments().into_iter().find(|it| it.slug == place.assignment).expect("the assignment is in the fixture");
+            let found = assignments()
+                .into_iter()
+                .find(|it| it.slug == place.assignment)
+                .expect("the assignment is in the fixture");
             let found = v1::Assignment { mine: Some(mine), ..found };
             Some(vec![Message::Assignment(Ok((found, NOW_MS)))])
         }

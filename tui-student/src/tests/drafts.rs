@@ -39,7 +39,9 @@ fn draft_is_saved_locally_first_then_to_server() {
     settle(&mut harness);
     harness.assert_shows("saved on the server, revision 3");
     harness.type_text("!");
-    let local_save = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("the draft is saved locally at once");
+    let local_save = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
+        .expect("the draft is saved locally at once");
     let text = format!("{}!", draft().text);
     let Work::Program(Effect::SaveLocalDraft(_, written)) = &local_save.work else { panic!("{local_save:?}") };
     assert_eq!(*written, LocalDraft { username: "zoe".into(), text: text.clone(), base: 3, synced: false });
@@ -61,7 +63,9 @@ fn slow_local_save_shows_saving_message() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.type_text("!");
-    let local_save = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("the draft is saved locally at once");
+    let local_save = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
+        .expect("the draft is saved locally at once");
     finish_pause(&mut harness);
     harness.assert_shows("saving here …");
     harness.finish(&local_save, vec![Message::Kept(Ok(()))]);
@@ -74,7 +78,8 @@ fn saves_are_sequential_and_latest_text_wins() {
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.type_text("a");
     finish_pause(&mut harness);
-    let first = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let first =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.type_text("b");
     let writes = harness.effects().filter(|effect| matches!(effect, Effect::SaveLocalDraft(..))).count();
     assert_eq!(writes, 1, "concurrent writes could finish out of order");
@@ -92,7 +97,8 @@ fn conflicting_revision_can_be_viewed_and_restored() {
     harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.type_text("mine");
     finish_pause(&mut harness);
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     let saved = v1::DraftRevision { revision: 5, ..Default::default() };
     let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(3) };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
@@ -209,7 +215,8 @@ fn local_text_is_kept_separately_when_team_draft_is_restored() {
     harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(team)))]);
     harness.assert_shows("Lost there.");
     assert_eq!(pending_saves(&harness), [("Lost there.".into(), 0)], "the local text is saved before it is replaced");
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     let saved = v1::DraftRevision { revision: 3, ..Default::default() };
     let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(2) };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
@@ -236,7 +243,8 @@ fn unedited_draft_is_replaced_by_revision_from_server() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
-    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
+    let asked =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
     let newer = v1::DraftRevision { revision: 4, text: "From the other laptop.".into(), ..draft() };
     harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
     harness.assert_shows("From the other laptop.");
@@ -250,8 +258,9 @@ fn draft_is_reloaded_if_it_changes_while_loading() {
     harness.change(change_event(v1::EventKind::Draft));
     harness.change(change_event(v1::EventKind::Draft));
     for (revision, text) in [(4, "Half of"), (5, "Half of it, and the rest.")] {
-        let asked =
-            harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
+        let asked = harness
+            .take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_))))
+            .expect("the draft is requested");
         let newer = v1::DraftRevision { revision, text: text.into(), ..draft() };
         harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
     }
@@ -263,17 +272,20 @@ fn stale_response_does_not_restore_deleted_character() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
-    let reading = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
+    let reading =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
     harness.type_text("x");
     finish_pause(&mut harness);
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.keys("backspace");
     let saved = v1::DraftRevision { revision: 4, text: format!("{}x", draft().text), ..draft() };
     let response = v1::SaveDraftResponse { saved: Some(saved.clone()), conflicting_revision: None };
     harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
     harness.finish(&reading, vec![Message::ServerDraft(Ok(Some(draft())))]);
-    let again =
-        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the server draft is reloaded");
+    let again = harness
+        .take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_))))
+        .expect("the server draft is reloaded");
     harness.finish(&again, vec![Message::ServerDraft(Ok(Some(saved)))]);
     harness.assert_hides("keep their order.x");
 }
@@ -283,7 +295,8 @@ fn previous_revision_is_offered_when_server_draft_diverges() {
     let mut harness = open(Draft::new(sample_assignment()));
     settle(&mut harness);
     harness.change(change_event(v1::EventKind::Draft));
-    let asked = harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
+    let asked =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::ServerDraft(_)))).expect("the draft is requested");
     let diverged =
         v1::DraftRevision { revision: 4, base_revision: 2, text: "Typed at the same time.".into(), ..draft() };
     harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(diverged)))]);
@@ -310,7 +323,8 @@ fn editing_continues_while_save_is_retried() {
     harness.type_text(" One");
     settle(&mut harness);
     finish_pause(&mut harness);
-    let save = harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
     harness.link(Link::Retrying { since: Instant::now(), reason: "no leader".into() });
     let input = Message::DraftWaits(unreachable());
     harness.input(lectern_tui_kit::app::Input::Incoming(Incoming::Message {

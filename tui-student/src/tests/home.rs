@@ -91,7 +91,8 @@ fn queued_work_is_shown_as_urgent_and_not_submitted() {
     submitted.due[1] =
         v1::DueItem { submitted: true, due_at_ms: Some(NOW_MS + 99 * HOUR_MS), ..submitted.due[1].clone() };
     let mut harness = open(Home::default());
-    let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("the submission queue is checked");
+    let sending =
+        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("the submission queue is checked");
     harness.settle(|effect| match effect {
         Effect::Home => Some(vec![Message::Home(Ok(submitted.clone()))]),
         other => respond(ServerMode::Ready, other),
@@ -151,7 +152,9 @@ fn cached_home_and_drafts_are_available_offline() {
     let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
     harness.type_text("On a train.");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveLocalDraft(..))).expect("the draft is saved locally at once");
+    let first = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
+        .expect("the draft is saved locally at once");
     harness.finish(&first, vec![Message::Kept(Ok(()))]);
     let kept =
         harness.effects().any(|effect| matches!(effect, Effect::SaveLocalDraft(_, kept) if kept.text == "On a train."));

@@ -68,7 +68,8 @@ fn asks_for_extension() {
     harness.keys("tab");
     harness.type_text("flu");
     harness.keys("ctrl-s");
-    let sent = harness.take(|effect| matches!(effect, Effect::RequestTime { .. })).expect("the extension request is sent");
+    let sent =
+        harness.take(|effect| matches!(effect, Effect::RequestTime { .. })).expect("the extension request is sent");
     let Work::Program(Effect::RequestTime { request, .. }) = &sent.work else { panic!("{sent:?}") };
     assert_eq!((request.seconds, &*request.reason), (172_800, "flu"));
     harness.finish(&sent, vec![Message::TimeRequested(Ok(Box::default()))]);

@@ -84,13 +84,19 @@ fn open_practice() -> Harness<Student> {
 fn submitting_answer_shows_result_immediately() {
     let mut harness = open_practice();
     harness.keys("3 2");
-    assert!(harness.take(|effect| matches!(effect, Effect::AnswerPractice { .. })).is_none(), "selecting an option doesn't submit it");
+    assert!(
+        harness.take(|effect| matches!(effect, Effect::AnswerPractice { .. })).is_none(),
+        "selecting an option doesn't submit it"
+    );
     harness.keys("enter");
     harness.settle(|effect| respond(ServerMode::Ready, effect));
     let screen = harness.screen();
     assert!(screen.contains("right answer: three times (option 2)") && screen.contains("1 of 1 right"), "{screen}");
     harness.keys("enter");
-    assert!(harness.take(|effect| matches!(effect, Effect::Practise { .. })).is_some(), "the next question is requested");
+    assert!(
+        harness.take(|effect| matches!(effect, Effect::Practise { .. })).is_some(),
+        "the next question is requested"
+    );
 }
 
 /// Pressing Enter without an answer sends nothing. Pressing `s` sends an empty answer to reveal the solution.

@@ -119,7 +119,8 @@ fn open_attempt() -> Harness<Student> {
 fn answer_first_question() -> (Harness<Student>, Issued<Student>) {
     let mut harness = open_attempt();
     harness.keys("1");
-    let asked = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let asked =
+        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     (harness, asked)
 }
 
@@ -210,7 +211,10 @@ fn continuous_typing_is_saved_before_time_limit() {
     assert_eq!(complete_saves(&mut harness), [(3, Answer { chosen: Vec::new(), text: "3.1".into() }, 0)]);
     harness.now_ms += HOUR_MS / 3 - 1_000;
     harness.type_text("4");
-    assert!(harness.effects().any(|effect| *effect == Effect::Pause { ms: 500 }), "the save delay shrinks near the time limit");
+    assert!(
+        harness.effects().any(|effect| *effect == Effect::Pause { ms: 500 }),
+        "the save delay shrinks near the time limit"
+    );
 }
 
 #[test]
@@ -246,7 +250,9 @@ fn resumed_attempt_resends_unconfirmed_answers() {
     let mut harness = resume_with_unsent_answers();
     harness.assert_shows("1 (•) never");
     let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { key, .. } if key == "01A"));
-    let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("both answers are saved locally");
+    let kept = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. }))
+        .expect("both answers are saved locally");
     assert!(
         matches!(&kept.work, Work::Program(Effect::SaveLocalAnswer { waiting, .. }) if waiting.last == chosen(&[1]))
     );
@@ -258,7 +264,8 @@ fn resumed_attempt_resends_unconfirmed_answers() {
 #[test]
 fn resent_answer_does_not_overwrite_newer_one() {
     let mut harness = resume_with_unsent_answers();
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the unconfirmed answer is resent");
+    let first =
+        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the unconfirmed answer is resent");
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("another window") };
     harness.finish(&first, vec![Message::AnswerSaved(Err(stale))]);
     harness.assert_shows("Your answer was: 1");
@@ -269,7 +276,8 @@ fn resent_answer_does_not_overwrite_newer_one() {
 fn answer_waiting_for_earlier_save_is_stored_locally() {
     let (mut harness, _pending_save) = answer_first_question();
     harness.keys("2");
-    let kept = harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("the answer is saved locally");
+    let kept =
+        harness.take(|effect| matches!(effect, Effect::SaveLocalAnswer { .. })).expect("the answer is saved locally");
     let Work::Program(Effect::SaveLocalAnswer { waiting, .. }) = &kept.work else { panic!("{kept:?}") };
     assert_eq!((&waiting.sent.answer, &waiting.last), (&chosen(&[1]), &chosen(&[2])));
 }
@@ -309,7 +317,8 @@ fn open_attempt_from_quiz_screen() -> Harness<Student> {
 fn queued_answer_is_sent_after_leaving_screen() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let first =
+        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.keys("2 esc");
     harness.assert_shows("It is still being sent.");
     harness.keys("y");
@@ -322,7 +331,8 @@ fn queued_answer_is_sent_after_leaving_screen() {
 fn reopening_attempt_sends_queued_answer_once() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let first =
+        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.keys("2 esc y");
     let kept = harness.effects().find_map(|effect| match effect {
         Effect::SaveLocalAnswer { waiting, .. } => Some(waiting.clone()),
@@ -344,7 +354,8 @@ fn reopening_attempt_sends_queued_answer_once() {
 fn leaving_with_refused_answer_asks_to_discard() {
     let mut harness = open_attempt_from_quiz_screen();
     harness.keys("1");
-    let asked = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let asked =
+        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.finish(&asked, vec![Message::AnswerSaved(Err(Failure::local("the cluster is full")))]);
     harness.keys("esc");
     harness.assert_shows("Discard your answer to question 1?");
@@ -393,7 +404,8 @@ fn stale_reload_does_not_revert_saved_answer() {
     let reading =
         harness.take(|effect| matches!(effect, Effect::Read(Read::QuizAttempt(..)))).expect("the attempt is reloaded");
     harness.keys("1");
-    let save = harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveAnswer { .. })).expect("the answer is saved immediately");
     harness.finish(&save, vec![Message::AnswerSaved(Ok(save_response(1)))]);
     // The response to the earlier read arrives last, and doesn't include the new answer.
     harness.finish(&reading, vec![Message::QuizAttempt(Ok((attempt(2), NOW_MS)))]);

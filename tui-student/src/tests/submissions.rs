@@ -130,7 +130,8 @@ fn queued_work_is_never_shown_as_submitted() {
 #[test]
 fn queued_work_is_reported_at_startup() {
     let mut harness = open(Home::default());
-    let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
+    let sending =
+        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
     harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
     harness.assert_shows("cs101/hw2 is queued here, NOT submitted");
 }
@@ -150,7 +151,8 @@ fn submission_shows_receipt_and_counted_attempt() {
 fn long_message_does_not_cover_save_prompt() {
     let mut harness = open(Attempt::new(sample_assignment(), submission()));
     harness.keys("R");
-    let asked = harness.take(|effect| matches!(effect, Effect::SaveReceipt { .. })).expect("saving the receipt is requested");
+    let asked =
+        harness.take(|effect| matches!(effect, Effect::SaveReceipt { .. })).expect("saving the receipt is requested");
     let path = format!("/home/zoe/{}hw2-2.receipt", "receipts/".repeat(12));
     harness.finish(&asked, vec![Message::ReceiptKept(Ok(path.into()))]);
     harness.assert_shows("hw2-2.receipt");
@@ -165,7 +167,8 @@ fn long_message_does_not_cover_save_prompt() {
 #[test]
 fn delayed_submission_reports_which_attempt_counts() {
     let mut harness = open(Home::default());
-    let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
+    let sending =
+        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
     let older = AcceptedAttempt { counted: on_time_and_late_attempts().counted, ..stored(submission()) };
     let outcome = Ok(SubmitResult::Submission(Box::new(older)));
     harness.finish(&sending, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
@@ -311,8 +314,9 @@ fn submits_selected_directory_not_its_parent() {
     let entry = Entry { name: "p2".into(), path: "/home/zoe/p2".into(), is_dir: true, size: 0 };
     harness.finish_kit(&asked, KitAnswer::Listed(Ok(Listing { dir: "/home/zoe".into(), entries: vec![entry] })));
     harness.keys("D");
-    let scan =
-        harness.take(|effect| *effect == Effect::ScanFiles(vec!["/home/zoe/p2".into()])).expect("the selected directory is scanned");
+    let scan = harness
+        .take(|effect| *effect == Effect::ScanFiles(vec!["/home/zoe/p2".into()]))
+        .expect("the selected directory is scanned");
     let file = |name: &str| PickedFile { name: name.into(), size: 9 };
     let files = vec![file(".env"), file("main.py"), file("node_modules/a.js")];
     let junk = lectern_cli::folder::find_junk(files.iter().map(|file| &*file.name));
@@ -382,7 +386,8 @@ fn submission_includes_newest_draft_from_any_device() {
         let (mut harness, scan, picked) = start_file_submit("main.py");
         harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
         harness.keys("d");
-        let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("locally saved work is looked up");
+        let opening =
+            harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("locally saved work is looked up");
         let local_draft = LocalDraft { username: "zoe".into(), text: local_text.into(), base: 3, synced };
         let answers = [Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(newest.clone())))];
         harness.finish(&opening, answers.into());
@@ -398,7 +403,8 @@ fn error_is_shown_if_draft_for_submission_is_unavailable() {
     let (mut harness, scan, picked) = start_file_submit("main.py");
     harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.keys("d");
-    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("locally saved work is looked up");
+    let opening =
+        harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("locally saved work is looked up");
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
     harness.assert_shows("The draft is not submitted: the cluster cannot be reached");
 }
@@ -420,7 +426,8 @@ fn cancels_unfinished_upload_after_confirmation() {
 #[test]
 fn work_in_outbox_can_be_listed_resent_and_withdrawn() {
     let mut harness = open(Home::default());
-    let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
+    let sending =
+        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("locally saved work is looked up");
     harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
     settle(&mut harness);
     harness.advance_time(10_000);

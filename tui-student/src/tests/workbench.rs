@@ -97,7 +97,8 @@ fn is_run(effect: &Effect) -> bool {
 }
 
 fn save_file(harness: &mut Harness<Student>, saves: u64) {
-    let watch = harness.take(|effect| matches!(effect, Effect::Read(Read::FolderChange(..)))).expect("the folder is watched");
+    let watch =
+        harness.take(|effect| matches!(effect, Effect::Read(Read::FolderChange(..)))).expect("the folder is watched");
     harness.finish(&watch, vec![Message::FolderChange(Ok(files(saves)))]);
 }
 

@@ -308,7 +308,8 @@ mod tests {
         let path = folder.path().join("tutor.toml");
         std::fs::write(&path, text).expect("writable");
         let mut config = Config::load(&path).map_err(|error| error.to_string())?;
-        config.token_file = config.token_file.strip_prefix(folder.path()).expect("the token file is in the config folder").into();
+        config.token_file =
+            config.token_file.strip_prefix(folder.path()).expect("the token file is in the config folder").into();
         Ok(config)
     }
 
@@ -337,7 +338,8 @@ mod tests {
         load(&format!("{everywhere}ca = \"ca.pem\"\naddress = \"t.example.org:7650\"\n{tls}")).expect("usable");
         let refused = load(&format!("{MINIMAL}[ollama]\ncontext = 512\nanswer = 512\n")).expect_err("no room");
         assert!(refused.contains("no room"), "{refused}");
-        let refused = load(&format!("{MINIMAL}[limits]\nstudent_per_hour = 0\n")).expect_err("a limit of 0 is rejected");
+        let refused =
+            load(&format!("{MINIMAL}[limits]\nstudent_per_hour = 0\n")).expect_err("a limit of 0 is rejected");
         assert!(refused.contains("`off`"), "{refused}");
         let refused = load(&format!("{MINIMAL}metrics_listen = \"0.0.0.0:7652\"\n")).expect_err("not loopback");
         assert!(refused.contains("metrics_listen") && refused.contains("127.0.0.1"), "{refused}");

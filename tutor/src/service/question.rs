@@ -341,7 +341,11 @@ mod tests {
         assert_eq!(verdict(task, Level::AnalogousExample, program), Verdict::Fine);
         let student_code = "Why does it not end?\nwhile n < 10:\n    print(n)";
         let quoted = "What changes `n` here?\n```python\nwhile n < 10:\n    print(n)\n```";
-        assert_eq!(verdict(student_code, Level::Hint, quoted), Verdict::Fine, "quoting the student's own code is allowed");
+        assert_eq!(
+            verdict(student_code, Level::Hint, quoted),
+            Verdict::Fine,
+            "quoting the student's own code is allowed"
+        );
         let (unclosed, hidden) = (quoted.trim_end_matches('`'), "So:\n```n+=1;print(n)\n```");
         for program in [&*quoted.replace("print(n)", "n += 1"), unclosed, hidden] {
             assert_eq!(verdict(student_code, Level::Hint, program), Verdict::RevealsAnswer, "{program}");

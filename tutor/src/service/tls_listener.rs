@@ -235,7 +235,9 @@ mod tests {
         let fingerprint: Fingerprint = authority.fingerprint();
         let trust = Trust::Fingerprint(fingerprint);
         assert_eq!(call(port, ProgramTls::for_tutors(&trust).expect("TLS")).await.expect("in"), "hello");
-        let as_node = call(port, ProgramTls::new(&trust, None).expect("TLS")).await.expect_err("a tutor certificate is not valid for a node");
+        let as_node = call(port, ProgramTls::new(&trust, None).expect("TLS"))
+            .await
+            .expect_err("a tutor certificate is not valid for a node");
         let Some(Problem::Untrusted(Untrusted::NotANode { found })) = Problem::from_io_error(&as_node) else {
             panic!("{as_node}")
         };

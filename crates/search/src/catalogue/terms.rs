@@ -105,9 +105,17 @@ mod tests {
     fn parses_stems_and_trailing_prefix() {
         assert_eq!(parse_query("the loops of recu"), [word("loop"), partial_word("recu", "recu")]);
         assert_eq!(parse_query("loops loop "), [word("loop")]);
-        assert_eq!(parse_query("for if"), [word("for"), partial_word("if", "if")], "a query of only stop words keeps them");
+        assert_eq!(
+            parse_query("for if"),
+            [word("for"), partial_word("if", "if")],
+            "a query of only stop words keeps them"
+        );
         assert_eq!(parse_query("x"), [word("x")]);
-        assert_eq!(parse_query("½ loops "), [word("1\u{2044}2"), word("loop")], "the query is normalised like the index");
+        assert_eq!(
+            parse_query("½ loops "),
+            [word("1\u{2044}2"), word("loop")],
+            "the query is normalised like the index"
+        );
         assert_eq!(parse_query("a // or %"), [word("//")]);
         assert_eq!(parse_query("%"), [word("%")]);
         assert_eq!(parse_query("KeyError "), [word("keyerror"), word("key"), word("error")]);
@@ -121,7 +129,11 @@ mod tests {
             [phrase(&["merge", "the", "sorts"]), partial_word("fast", "fast")]
         );
         assert_eq!(parse_query("„eins zwei“«drei»"), [phrase(&["eins", "zwei"]), phrase(&["drei"])]);
-        assert_eq!(parse_query("\"merge fa"), [word("merg"), partial_word("fa", "fa")], "an unclosed quote is not a phrase");
+        assert_eq!(
+            parse_query("\"merge fa"),
+            [word("merg"), partial_word("fa", "fa")],
+            "an unclosed quote is not a phrase"
+        );
         assert_eq!(parse_query("排序 算法x"), [phrase(&["排", "序"]), phrase(&["算", "法"]), word("x")]);
     }
 

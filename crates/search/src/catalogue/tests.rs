@@ -249,7 +249,11 @@ fn replacing_text_frees_disk_space() {
     put(0);
     let initial_bytes = catalogue.bytes();
     (1..12).for_each(put);
-    assert!(catalogue.bytes() < 4 * initial_bytes, "the index grew to {} bytes from {initial_bytes}", catalogue.bytes());
+    assert!(
+        catalogue.bytes() < 4 * initial_bytes,
+        "the index grew to {} bytes from {initial_bytes}",
+        catalogue.bytes()
+    );
 }
 
 #[test]

@@ -89,7 +89,10 @@ mod tests {
         assert_eq!(status.update(retrying(), 1_000), None);
         assert_eq!(status.wakes_at(1_300), Some(2_000));
         assert!(status.warning(4_000, 80).unwrap().ends_with("for 3 seconds. Your work is safe. (no leader)"));
-        assert!(status.warning(4_000, 50).unwrap().ends_with("Your work is safe."), "a reason that doesn't fit is omitted");
+        assert!(
+            status.warning(4_000, 50).unwrap().ends_with("Your work is safe."),
+            "a reason that doesn't fit is omitted"
+        );
         status.update(Link::Down { reason: "gone".into() }, 5_000);
         assert!(status.warning(6_000, 80).unwrap().contains("for 5 seconds."));
         assert_eq!(status.update(up(), 7_500).unwrap(), "Connected again, after 6 seconds.");

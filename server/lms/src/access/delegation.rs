@@ -151,11 +151,7 @@ mod tests {
             Ok(materials::list_materials(view, &all)?.materials.len())
         };
         assert_eq!(class.world.query("dean", listed), Ok(1));
-        assert_eq!(
-            query_as_tutor(&class, "dean", &request, listed),
-            Ok(0),
-            "admin rights are not delegated"
-        );
+        assert_eq!(query_as_tutor(&class, "dean", &request, listed), Ok(0), "admin rights are not delegated");
         let elsewhere = ListMasteryRequest { course: "hist1".into(), ..ListMasteryRequest::default() };
         let mastery = query_as_tutor(&class, "dean", &request, |view| quizzes::list_mastery(view, &elsewhere));
         assert_eq!(mastery.unwrap_err(), "NOT_FOUND");

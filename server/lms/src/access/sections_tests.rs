@@ -199,7 +199,11 @@ fn section_limit_of_ta_is_imported_from_roster() {
         Ok::<_, String>((done.rows[0].message.clone(), names))
     };
     let (message, names) = import(&mut class, "").unwrap();
-    assert_eq!((&*message, names), ("moves to section B", vec!["A".to_owned()]), "an import without a limit keeps the existing one");
+    assert_eq!(
+        (&*message, names),
+        ("moves to section B", vec!["A".to_owned()]),
+        "an import without a limit keeps the existing one"
+    );
     let (message, names) = import(&mut class, "TRUE").unwrap();
     assert_eq!((&*message, names), ("is limited to their section", vec!["B".to_owned()]));
     assert_eq!(import(&mut class, "true").unwrap().0, "is enrolled as ta");

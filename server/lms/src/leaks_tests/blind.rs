@@ -217,5 +217,8 @@ fn staff_cannot_identify_anonymous_authors() {
     let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "blind".into(), ..Default::default() };
     scene.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post));
     let responses = Scene::questions_about("bob").into_iter().flat_map(|(_, it)| scene.class.world.query("tom", &*it));
-    assert!(contains(&responses.collect::<Vec<_>>().concat(), "words-of-blind-work"), "posting grades reveals the author");
+    assert!(
+        contains(&responses.collect::<Vec<_>>().concat(), "words-of-blind-work"),
+        "posting grades reveals the author"
+    );
 }

@@ -116,7 +116,11 @@ fn names_are_hidden_until_grades_are_posted() {
         );
         assert_eq!(get_submission(&class, staff, "ada").unwrap_err(), "WRONG_STATE");
     }
-    assert_eq!(get_submission(&class, "ada", "").unwrap().submitter.unwrap().username, "ada", "students see their own name");
+    assert_eq!(
+        get_submission(&class, "ada", "").unwrap().submitter.unwrap().username,
+        "ada",
+        "students see their own name"
+    );
     assert_eq!(get_submission(&class, "ada", &number_of(&class, "bob")).unwrap_err(), "WRONG_ROLE");
     assert_eq!(grade(&mut class, "ada", 7).unwrap_err(), "WRONG_STATE");
     grade(&mut class, &ada, 7).unwrap();
@@ -298,7 +302,11 @@ fn changing_anonymous_grading_is_restricted() {
     update(&mut class, "ines", settings()).unwrap();
     let bob = number_of(&class, "bob");
     assert!(bob.starts_with(PREFIX), "existing submitters get a number too");
-    assert_eq!(update(&mut class, "ines", open.clone()).unwrap_err(), "WRONG_STATE", "only posting grades may reveal names");
+    assert_eq!(
+        update(&mut class, "ines", open.clone()).unwrap_err(),
+        "WRONG_STATE",
+        "only posting grades may reveal names"
+    );
     grade(&mut class, &bob, 7).unwrap();
     post(&mut class, &[]).unwrap();
     update(&mut class, "ines", open).unwrap();
@@ -306,7 +314,11 @@ fn changing_anonymous_grading_is_restricted() {
     let hide =
         v1::PostGradesRequest { course: "cs101".into(), assignment: SLUG.into(), hide: true, ..Default::default() };
     class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(hide)).unwrap();
-    assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE", "hiding grades doesn't restore anonymity");
+    assert_eq!(
+        update(&mut class, "ines", settings()).unwrap_err(),
+        "WRONG_STATE",
+        "hiding grades doesn't restore anonymity"
+    );
 }
 
 #[test]

@@ -45,7 +45,11 @@ fn bootstrap_invites_first_admin_once() {
     let mut world = World::new();
     assert_eq!(world.run::<()>("", bootstrap_command()), Ok(()));
     let cluster = lookup::cluster(&world.store).unwrap();
-    assert_eq!((cluster.cluster_id.as_str(), cluster.feature_level), ("c1", levels::NEWEST), "the feature level is unchanged");
+    assert_eq!(
+        (cluster.cluster_id.as_str(), cluster.feature_level),
+        ("c1", levels::NEWEST),
+        "the feature level is unchanged"
+    );
     assert_eq!(cluster.founded_at_ms, world.now_ms);
     let record = by_username(&world.store, "ROOT").unwrap().unwrap();
     assert_eq!(record.code_hash, [7; 32]);

@@ -168,7 +168,11 @@ fn attachments_are_visible_only_if_assignment_is_visible() {
         |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &attachments[0].file_id));
     assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
     assert!(read(&class, "tom").is_ok());
-    assert_eq!(update(&mut class, 2, settings(), None).unwrap().attachments.len(), 2, "attachments are kept if the update omits them");
+    assert_eq!(
+        update(&mut class, 2, settings(), None).unwrap().attachments.len(),
+        2,
+        "attachments are kept if the update omits them"
+    );
     assert!(read(&class, "ada").is_ok());
     assert_eq!(read(&class, "eve").unwrap_err(), "NOT_FOUND");
     assert_eq!(update(&mut class, 3, settings(), Some(String::new())).unwrap().attachments, []);
@@ -246,7 +250,11 @@ fn create_unopened_assignment(class: &mut Class) -> String {
 fn can_read_content(class: &Class, who: &str, file_id: &str) -> [bool; 3] {
     let has_content = |assignment: v1::Assignment| {
         let settings = assignment.settings.unwrap();
-        assert_eq!((&*settings.title, settings.points_possible), ("Homework", 10 * POINT), "title and points stay visible");
+        assert_eq!(
+            (&*settings.title, settings.points_possible),
+            ("Homework", 10 * POINT),
+            "title and points stay visible"
+        );
         assert!(settings.due_at_ms.is_some() && settings.unlock_at_ms.is_some());
         let has_description = settings.description == "Prove it.";
         assert_eq!(

@@ -130,7 +130,11 @@ fn named_token_belongs_to_caller() {
     let response = issue(&mut world, "ada", "root", 0, vec![1; 32]).unwrap();
     assert_eq!(response.user.unwrap().username, "ada");
     assert_eq!(issue(&mut world, "", "ada", 0, vec![2; 32]), Err("NOT_SIGNED_IN".into()));
-    assert_eq!(issue(&mut world, "ada", "ada", 0, vec![1; 32]), Err("INVALID_ARGUMENT".into()), "a token hash can't be reused");
+    assert_eq!(
+        issue(&mut world, "ada", "ada", 0, vec![1; 32]),
+        Err("INVALID_ARGUMENT".into()),
+        "a token hash can't be reused"
+    );
 }
 
 /// Named tokens are never evicted.
@@ -185,7 +189,11 @@ fn activation_consumes_code_and_activates_enrollments() {
     assert_eq!(enrollment.state(), lectern_proto::v1::EnrollmentState::Active);
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 1);
     assert_eq!(activate(&mut world, "bob", vec![9; 32], vec![2; 32]), Err("BAD_CREDENTIALS".into()), "used already");
-    assert_eq!(activate(&mut world, "bob", Vec::new(), vec![2; 32]), Err("BAD_CREDENTIALS".into()), "bob has no pending code");
+    assert_eq!(
+        activate(&mut world, "bob", Vec::new(), vec![2; 32]),
+        Err("BAD_CREDENTIALS".into()),
+        "bob has no pending code"
+    );
 }
 
 #[test]

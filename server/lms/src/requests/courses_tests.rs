@@ -161,7 +161,11 @@ fn only_admins_delete_published_course() {
     move_to(&mut world, "ines", CourseState::Available).unwrap();
     assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()));
     move_to(&mut world, "ines", CourseState::Unpublished).unwrap();
-    assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()), "the course was published before");
+    assert_eq!(
+        move_to(&mut world, "ines", CourseState::Deleted),
+        Err("WRONG_ROLE".into()),
+        "the course was published before"
+    );
     move_to(&mut world, "root", CourseState::Deleted).unwrap();
     assert_eq!(move_to(&mut world, "root", CourseState::Available), Err("NOT_FOUND".into()));
     assert_eq!((slugs(&world, "ines", false), slugs(&world, "root", true)), (Ok(vec![]), Ok(vec![])));
@@ -225,7 +229,11 @@ fn check_course_validates_without_creating() {
     assert_eq!(check(&world, "ines", create_request("cs101"), false), Ok(()));
     assert_eq!(world.store.len(Table::Courses), 0);
     let for_ada = CreateCourseRequest { instructor: "ada".into(), ..create_request("cs101") };
-    assert_eq!(check(&world, "ines", for_ada.clone(), false), refused("WRONG_ROLE"), "ines can't create a course for another instructor");
+    assert_eq!(
+        check(&world, "ines", for_ada.clone(), false),
+        refused("WRONG_ROLE"),
+        "ines can't create a course for another instructor"
+    );
     assert_eq!(check(&world, "root", for_ada, false), Ok(()));
     create_as(&mut world, "ines", create_request("cs101")).unwrap();
     assert_eq!(check(&world, "ines", create_request("cs101"), false), refused("DUPLICATE_NAME"));

@@ -138,7 +138,10 @@ fn right_to_create_courses_depends_on_group_membership() {
     let by_hand = UpdateUserRequest { user: "bob".into(), rights, ..UpdateUserRequest::default() };
     world.run::<UpdateUserResponse>("root", Body::UpdateUser(by_hand)).unwrap();
     assert!(may_create(sign_in(&mut world, staff).unwrap()));
-    assert!(may_create(sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap()), "a right granted by an admin is kept");
+    assert!(
+        may_create(sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap()),
+        "a right granted by an admin is kept"
+    );
 }
 
 #[test]

@@ -218,5 +218,9 @@ fn latest_section_due_date_wins() {
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 4 * HOUR_MS));
     let own = OverrideSettings { due: Some(at(now_ms + 2 * HOUR_MS)), ..OverrideSettings::default() };
     set(&mut class, "ines", request("ada", "", 0, own)).unwrap();
-    assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + 2 * HOUR_MS), "a student's override beats both sections' dates");
+    assert_eq!(
+        state(&class, "ada").due_at_ms,
+        Some(now_ms + 2 * HOUR_MS),
+        "a student's override beats both sections' dates"
+    );
 }

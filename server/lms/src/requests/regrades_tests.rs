@@ -193,14 +193,14 @@ fn only_assignee_or_instructor_can_reassign() {
 fn rejects_request_if_duplicate_or_late_or_grade_is_unposted() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
-    assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "only one request can be open at a time");
+    assert_eq!(
+        ask_for_regrade(&mut class, "ada", "").unwrap_err(),
+        "WRONG_STATE",
+        "only one request can be open at a time"
+    );
     ask_for_regrade(&mut class, "ada", "Proof").unwrap();
     post(&mut class, true);
-    assert_eq!(
-        ask_for_regrade(&mut class, "bob", "").unwrap_err(),
-        "WRONG_STATE",
-        "bob has no posted grade"
-    );
+    assert_eq!(ask_for_regrade(&mut class, "bob", "").unwrap_err(), "WRONG_STATE", "bob has no posted grade");
     post(&mut class, false);
     for (who, reason) in [("tom", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(ask_for_regrade(&mut class, who, "").unwrap_err(), reason);
@@ -279,7 +279,11 @@ fn student_can_withdraw_own_request() {
     let set = |class: &mut Class, who: &str, state| {
         class.world.run::<v1::SetThreadStateResponse>(who, resolve(state)).map(|_| ())
     };
-    assert_eq!(set(&mut class, "tom", ThreadState::Resolved).unwrap_err(), "WRONG_ROLE", "a grader can't resolve without a decision");
+    assert_eq!(
+        set(&mut class, "tom", ThreadState::Resolved).unwrap_err(),
+        "WRONG_ROLE",
+        "a grader can't resolve without a decision"
+    );
     set(&mut class, "ada", ThreadState::Resolved).unwrap();
     assert_eq!(regrade_seen_by(&class, "ada").outcome(), RegradeOutcome::Withdrawn);
     assert_eq!(open_counts(&class, "tom"), (0, 0));

@@ -86,7 +86,11 @@ fn roster_import_matches_its_preview() {
     assert!(response.rows[2].message.contains("keeps its own name"));
     assert_eq!(lookup::user(&world.store, "unused").unwrap(), None, "a user without an enrolment is not invited");
     let eve = lookup::user(&world.store, "eve").unwrap().unwrap().user.unwrap();
-    assert_eq!((eve.name.as_str(), eve.state()), ("=HYPERLINK(1) @SUM", UserState::Invited), "formulas are stored as plain text");
+    assert_eq!(
+        (eve.name.as_str(), eve.state()),
+        ("=HYPERLINK(1) @SUM", UserState::Invited),
+        "formulas are stored as plain text"
+    );
     assert_eq!(lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().name, "Name of ada");
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     assert_eq!(course.student_count, 2);

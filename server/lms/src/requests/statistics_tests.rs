@@ -52,7 +52,10 @@ fn assignment_statistics_include_only_students_with_scores() {
     );
     assert_eq!((stats.mean, stats.points_possible), (6 * POINT, 10 * POINT));
     assert_eq!(stats.histogram, [0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1]);
-    assert!(statistics_for(&class, "tom", "bonus").unwrap().histogram.is_empty(), "a zero-point assignment has no histogram");
+    assert!(
+        statistics_for(&class, "tom", "bonus").unwrap().histogram.is_empty(),
+        "a zero-point assignment has no histogram"
+    );
 }
 
 /// Also checks that only staff can read statistics.

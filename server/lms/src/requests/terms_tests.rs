@@ -28,7 +28,11 @@ fn courses_in_term(class: &Class, term: &str) -> Vec<String> {
 fn course_is_assigned_to_term_by_name() {
     let mut class = Class::new();
     assert_eq!(create(&mut class, "ines", "Autumn 2026", (None, None)).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(set_course_term(&mut class, "autumn 2026").unwrap().in_term, None, "the term is free text until terms are defined");
+    assert_eq!(
+        set_course_term(&mut class, "autumn 2026").unwrap().in_term,
+        None,
+        "the term is free text until terms are defined"
+    );
     let now = class.world.now_ms;
     let autumn = create(&mut class, "root", "Autumn 2026", (Some(now), Some(now + HOUR_MS))).unwrap();
     let course = set_course_term(&mut class, "AUTUMN 2026").unwrap();

@@ -247,9 +247,17 @@ mod tests {
         assert_eq!(prepared.thread.unwrap().messages.len(), 1);
         assert_eq!(prepared.assignment.unwrap().slug, "hw1");
         assert_eq!(prepared.course.unwrap().slug, "cs101");
-        assert_eq!(prepared.assignments.unwrap().assignments[0].slug, "hw1", "assignments are included for their dates");
+        assert_eq!(
+            prepared.assignments.unwrap().assignments[0].slug,
+            "hw1",
+            "assignments are included for their dates"
+        );
         class.change_settings("hw1", |settings| settings.published = false);
-        assert_eq!(prepare(&class, "ada").unwrap_err(), "WRONG_STATE", "a question on an unpublished assignment is rejected");
+        assert_eq!(
+            prepare(&class, "ada").unwrap_err(),
+            "WRONG_STATE",
+            "a question on an unpublished assignment is rejected"
+        );
         class.change_settings("hw1", |settings| settings.published = true);
         assert_eq!(prepare(&class, "ines").unwrap_err(), "WRONG_ROLE");
         assert_eq!(prepare(&class, "bob").unwrap_err(), "NOT_FOUND");

@@ -79,7 +79,11 @@ fn cannot_claim_chunk_of_another_user_by_digest() {
     // doesn't have the content.
     let pledge = class.pledge("bob", "hw1", files).unwrap();
     let upload_id = pledge.upload.unwrap().upload_id;
-    assert_eq!(missing_chunks(&class, "bob", &upload_id), Ok(vec![0, 1]), "another user's chunks are reported as missing");
+    assert_eq!(
+        missing_chunks(&class, "bob", &upload_id),
+        Ok(vec![0, 1]),
+        "another user's chunks are reported as missing"
+    );
     assert_eq!(class.submit("bob", "hw1", "", &pledge.pledge_id), Err("CHUNKS_MISSING".into()));
     let mut empty = chunk(&upload_id, 0, 0, &secret);
     empty.data = vec![0; CHUNK_BYTES].into();

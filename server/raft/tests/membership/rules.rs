@@ -49,7 +49,11 @@ fn ready_learners_are_promoted_in_pairs() {
         ),
     ]);
     let three = Settings { target_voters: 3, ..settings() };
-    assert_eq!(decision_text(&parse_cluster("v1* v2 v3 l4 l5"), &three), NO_CHANGE, "the target of three voters is met");
+    assert_eq!(
+        decision_text(&parse_cluster("v1* v2 v3 l4 l5"), &three),
+        NO_CHANGE,
+        "the target of three voters is met"
+    );
 }
 
 #[test]

@@ -185,7 +185,10 @@ mod tests {
         let listener = TcpListener::bind(addresses.peer(2)).await.unwrap();
         tokio::spawn(async move {
             while let Ok((mut stream, from)) = listener.accept().await {
-                assert!(from.ip().to_string().ends_with(".121"), "expected the source address of the link from 1 to 2, got {from}");
+                assert!(
+                    from.ip().to_string().ends_with(".121"),
+                    "expected the source address of the link from 1 to 2, got {from}"
+                );
                 tokio::spawn(async move {
                     let (mut read, mut write) = stream.split();
                     tokio::io::copy(&mut read, &mut write).await

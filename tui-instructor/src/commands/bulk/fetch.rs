@@ -251,7 +251,10 @@ mod tests {
         let mine = Baseline::default();
         assert!(warnings(1, &mine)[0].starts_with("was graded in the meantime (9);"), "{:?}", warnings(1, &mine));
         assert!(warnings(2, &mine).is_empty(), "an already fetched revision gives no warning");
-        assert!(warnings(1, &Baseline::from_grade(row.grade.as_ref())).is_empty(), "a grade already in the sheet gives no warning");
+        assert!(
+            warnings(1, &Baseline::from_grade(row.grade.as_ref())).is_empty(),
+            "a grade already in the sheet gives no warning"
+        );
     }
 
     #[test]

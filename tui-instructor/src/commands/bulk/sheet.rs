@@ -363,7 +363,11 @@ mod tests {
             marks(Some(95_000), "Good.").changed_from(&original),
             Marks { score: None, feedback: Some("Good.".into()) }
         );
-        assert_eq!(marks(Some(0), "").changed_from(&Baseline::from_grade(None)).score, Some(0), "a score of 0 differs from an empty cell");
+        assert_eq!(
+            marks(Some(0), "").changed_from(&Baseline::from_grade(None)).score,
+            Some(0),
+            "a score of 0 differs from an empty cell"
+        );
     }
 
     proptest! {

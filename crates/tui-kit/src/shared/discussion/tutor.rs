@@ -228,7 +228,10 @@ mod tests {
     fn asks_once_per_question_unless_retried() {
         let mut pending = PendingAnswer::default();
         assert!(pending.ask(&conversation(v1::AskedOf::Instructor, 1, false), false).is_none());
-        assert!(pending.ask(&conversation(v1::AskedOf::Tutor, 2, true), false).is_none(), "the tutor has already answered");
+        assert!(
+            pending.ask(&conversation(v1::AskedOf::Tutor, 2, true), false).is_none(),
+            "the tutor has already answered"
+        );
         let open = conversation(v1::AskedOf::Tutor, 1, false);
         assert!(pending.ask(&open, false).is_some());
         pending.start(RequestId(7));

@@ -381,7 +381,11 @@ fn curve_is_audited_and_can_be_undone() {
     assert_eq!((&*adjusted[0].before, &*adjusted[0].reason), ("8, hidden, feedback of 10 bytes", "why"));
 
     let undo = |id: &str| request("", What::Undo(id.into()));
-    assert_eq!(change(&mut class, "tom", undo(&scaled.change_id)).unwrap_err(), "WRONG_ROLE", "tom can't undo another user's change");
+    assert_eq!(
+        change(&mut class, "tom", undo(&scaled.change_id)).unwrap_err(),
+        "WRONG_ROLE",
+        "tom can't undo another user's change"
+    );
     let undone = change_as_previewed(&mut class, "ines", undo(&scaled.change_id));
     let scores = |book: &v1::GetGradebookResponse| -> Vec<Option<i64>> {
         book.rows.iter().flat_map(|row| row.cells.iter().map(|cell| cell.score)).collect()
@@ -427,11 +431,7 @@ fn undo_skips_grades_changed_later() {
     change(&mut class, "ines", undo).unwrap();
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (None, Some(9 * POINT)));
     assert_eq!(grade(&mut class, "tom", "ada", 3, 1).unwrap_err(), "STALE_REVISION");
-    assert_eq!(
-        grade(&mut class, "tom", "ada", 3, 0).unwrap(),
-        3,
-        "the undone grade's revision is not reused"
-    );
+    assert_eq!(grade(&mut class, "tom", "ada", 3, 0).unwrap(), 3, "the undone grade's revision is not reused");
 }
 
 #[test]

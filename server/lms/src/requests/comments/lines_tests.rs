@@ -114,7 +114,11 @@ fn notebook_comment_has_cell_and_line() {
     assert_eq!(locations, [(0, 79), (2, 4), (3, 1)]);
     let changed = v1::CommentOnLineRequest { comment_id: comments[1].comment_id.clone(), ..in_cell(0, 1, "Why four?") };
     let comments = comment(&mut class, "tom", changed).unwrap();
-    assert_eq!((comments[1].cell, comments[1].line, &*comments[1].text), (2, 4, "Why four?"), "the comment keeps its cell and line");
+    assert_eq!(
+        (comments[1].cell, comments[1].line, &*comments[1].text),
+        (2, 4, "Why four?"),
+        "the comment keeps its cell and line"
+    );
     let nowhere = v1::CommentOnLineRequest { cell: 1, ..on_line(1, "no cell", "") };
     assert!(comment(&mut class, "tom", nowhere).is_err());
     let needed = |cell| levels::required_level(&Body::CommentOnLine(in_cell(cell, 1, "a")));

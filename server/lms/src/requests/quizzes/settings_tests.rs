@@ -19,7 +19,11 @@ fn points_of_assignment_are_the_sum_of_its_questions() {
     assert_eq!(exam.set(settings(with_pool)).unwrap().points_possible, 13 * POINT);
     assert_eq!((exam.quiz("ada").points_possible, exam.quiz("ada").questions), (13 * POINT, 4));
     exam.start("ada").unwrap();
-    assert_eq!(exam.set(settings(vec![single(1)])), Err("WRONG_STATE".into()), "the total is fixed once an attempt has started");
+    assert_eq!(
+        exam.set(settings(vec![single(1)])),
+        Err("WRONG_STATE".into()),
+        "the total is fixed once an attempt has started"
+    );
     let others = vec![QuizEntry { points: 13 * POINT, ..single(1) }];
     assert!(exam.set(settings(others)).is_ok(), "questions can change if the total is the same");
 }

@@ -235,7 +235,11 @@ fn regrade_request_is_sent_to_grader_of_criterion() {
     let asked: v1::RequestRegradeResponse = fixture.class.world.run("ada", ask("title of STYLE")).unwrap();
     let thread = asked.thread.unwrap();
     assert_eq!(thread.title, "Regrade of hw1: Title of style");
-    assert_eq!(fixture.class.world.run::<()>("ada", ask("style")).unwrap_err(), "WRONG_STATE", "the criterion already has an open request");
+    assert_eq!(
+        fixture.class.world.run::<()>("ada", ask("style")).unwrap_err(),
+        "WRONG_STATE",
+        "the criterion already has an open request"
+    );
     let mine = v1::ListRegradesRequest { course: course.clone(), mine: true, ..Default::default() };
     let listed = |who| {
         fixture

@@ -212,7 +212,11 @@ fn attempts_belong_to_members_at_submission_time() {
     let mut class = class();
     submit(&mut class, "ada", "first").unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
-    assert_eq!(get_submission(&class, "carl", "").unwrap_err(), "NOT_FOUND", "carl can't see attempts from before he joined");
+    assert_eq!(
+        get_submission(&class, "carl", "").unwrap_err(),
+        "NOT_FOUND",
+        "carl can't see attempts from before he joined"
+    );
     submit(&mut class, "carl", "second").unwrap();
     let text_and_attempts = |who: &str| {
         let response = get_submission(&class, who, "").unwrap();

@@ -187,7 +187,11 @@ fn asker_can_only_reference_visible_assignment() {
     assert_eq!(ask(&mut class, "ada", on("secret")).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "ada", on("hw9")).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "tom", on("secret")).unwrap().assignment_slug, "secret");
-    assert_eq!(get(&class, "ada", 2).unwrap().thread.unwrap().assignment_slug, "", "a thread doesn't reveal an unpublished assignment");
+    assert_eq!(
+        get(&class, "ada", 2).unwrap().thread.unwrap().assignment_slug,
+        "",
+        "a thread doesn't reveal an unpublished assignment"
+    );
 }
 
 /// Covers empty and overlong text, unknown and full threads, and completed courses.

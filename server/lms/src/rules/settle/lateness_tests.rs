@@ -85,7 +85,11 @@ fn outage_extension_clears_lateness() {
     class.end_outage(2 * HOUR_MS);
     // The due date fell within the outage, so it moved to a minute after the outage ended.
     submit_late_and_grade(&mut class, 25);
-    assert_eq!((cell(&class).late_days, grade_of_ada(&class).points_deducted), (1, POINT), "a late day covers one of the two days");
+    assert_eq!(
+        (cell(&class).late_days, grade_of_ada(&class).points_deducted),
+        (1, POINT),
+        "a late day covers one of the two days"
+    );
     let extension =
         v1::OutageExtension { course: "cs101".into(), started_at_ms, reach_seconds: 0, extra_seconds: 30 * 60 * 60 };
     let request = v1::ExtendForOutageRequest { extension: Some(extension), ..Default::default() };
@@ -145,7 +149,11 @@ fn attempt_counts_once_it_is_no_longer_late() {
         grade(&mut class, 1);
         class.world.now_ms += 3 * HOUR_MS;
         class.submit("ada", "hw1", "second", "").unwrap();
-        assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt, 1, "a late attempt doesn't replace an on-time one");
+        assert_eq!(
+            submission(&class, "ada", 0).counted.unwrap().attempt,
+            1,
+            "a late attempt doesn't replace an on-time one"
+        );
         if chosen {
             choose(&mut class, 1);
         }
