@@ -110,9 +110,11 @@ impl LimitReached {
 
 impl fmt::Display for LimitReached {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // A limit can be the time that was left of a longer one, so round it.
+        let seconds = |limit: &Duration| (limit.as_secs_f64() * 100.0).round() / 100.0;
         match self {
-            Self::Cpu(limit) => write!(f, "Stopped after {} s of processor time.", limit.as_secs_f64()),
-            Self::Wall(limit) => write!(f, "Stopped after {} s.", limit.as_secs_f64()),
+            Self::Cpu(limit) => write!(f, "Stopped after {} s of processor time.", seconds(limit)),
+            Self::Wall(limit) => write!(f, "Stopped after {} s.", seconds(limit)),
             Self::Memory => f.write_str("Stopped because it needed too much memory."),
             Self::Processes => f.write_str("Stopped because it started too many processes."),
             Self::Files => f.write_str("Stopped because it wrote too much to files."),
@@ -126,6 +128,11 @@ impl fmt::Display for LimitReached {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn time_limit_is_rounded_in_message() {
+        assert_eq!(LimitReached::Wall(Duration::from_nanos(5_999_999_649)).to_string(), "Stopped after 6 s.");
+    }
 
     #[test]
     fn timeout_replaces_only_default_limits() {
