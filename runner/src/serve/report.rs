@@ -30,7 +30,7 @@ async fn send_with<F: Future<Output = Result<v1::ReportCheckResponse, Error>>>(
     ends_at_ms: i64,
     mut delay: Duration,
 ) {
-    let mut key = new_key();
+    let (mut key, mut is_first_refusal) = (new_key(), true);
     loop {
         let error = match call(key.clone(), request.clone()).await {
             Ok(response) if response.accepted => return,
@@ -40,9 +40,15 @@ async fn send_with<F: Future<Output = Result<v1::ReportCheckResponse, Error>>>(
         if !error.is_transient() {
             tracing::warn!("the server refused a report: {error}");
             key = new_key();
+            let reason = truncate_middle(&format!("the server refused the result: {error}"), MAX_REASON_BYTES);
+            if std::mem::take(&mut is_first_refusal) && request.trial.is_some() {
+                // After a plain failure, the server would drop the reason and queue the trial again.
+                request.trial = Some(v1::Trial { problems: vec![reason], ..Default::default() });
+                continue;
+            }
             if request.report.take().is_some() || request.trial.take().is_some() {
                 // Report the refusal as a failure, which ends the lease.
-                request.failure = format!("the server refused the result: {error}");
+                request.failure = reason;
                 continue;
             }
             delay = (delay * 2).min(MAX_RETRY_DELAY);
@@ -161,15 +167,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn refused_trial_is_given_back() {
+    async fn refused_trial_reports_reason_first() {
         let mut sent = Vec::new();
         let call = |_, request: v1::ReportCheckRequest| {
-            sent.push((request.trial.is_some(), request.failure.contains("no room")));
+            let has_reason = request.trial.map(|trial| trial.problems.concat().contains("no room"));
+            sent.push((has_reason, request.failure.contains("no room")));
             let accepted = v1::ReportCheckResponse { accepted: true };
-            std::future::ready(if sent.len() < 3 { Err(Error::usage("no room")) } else { Ok(accepted) })
+            std::future::ready(if sent.len() < 4 { Err(Error::usage("no room")) } else { Ok(accepted) })
         };
         let trial = request(&v1::CheckLease::default(), &Verdict::Tried(Box::default()));
         send_with(call, trial, i64::MAX, Duration::ZERO).await;
-        assert_eq!(sent, [(true, false), (false, true), (false, true)]);
+        assert_eq!(sent, [(Some(false), false), (Some(true), false), (None, true), (None, true)]);
     }
 }
