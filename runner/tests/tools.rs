@@ -114,3 +114,16 @@ fn reports_download_after_working_code() {
     let fixture = classroom("grep -q Hello hello.sh && ./pip install six", "sh hello.sh");
     assert_fails(&fixture.bundle("pip", "#!/bin/sh\necho No matching distribution found; exit 1"), "download failed");
 }
+
+#[test]
+fn reports_download_from_indirect_list() {
+    let pip = "#!/bin/sh\nif [ -s deps ]; then echo No matching distribution found; exit 1; fi";
+    for (setup, requirements) in [
+        ("./pip install -r requirements.txt", "-r deps"),
+        ("LIST=deps; ./pip install -r \"$LIST\"", ""),
+        ("./pip install $(cat deps)", ""),
+    ] {
+        let fixture = classroom(setup, "sh hello.sh").bundle("pip", pip).submission("deps", "six");
+        assert_fails(&fixture.submission("requirements.txt", requirements), "download failed");
+    }
+}
