@@ -20,8 +20,10 @@ use crate::tools::Needs;
 
 /// The maximum total size of an unpacked zip file, in bytes.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
-/// The maximum size of `setup.sh`, and of any file in which the runner looks for the text `lectern-check student`.
+/// The maximum size of `setup.sh`, and of any file whose text the runner searches.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
+/// Signs that tests read `submission_metadata.json`, directly or through a known library.
+const METADATA_SIGNS: [&str; 3] = ["submission_meta", "SubmissionMetadata", "rate_limit"];
 
 /// The tests of an assignment, unpacked.
 #[derive(Debug)]
@@ -32,10 +34,12 @@ pub struct Bundle {
     pub digest: String,
     /// The autograder format, which defines how to run the tests and read their scores.
     pub contract: Contract,
-    /// The contents of the bundle's `setup.sh`, if it has one that the tests don't run themselves.
+    /// The contents of the bundle's `setup.sh`, if the preparation must run it.
     pub setup: Option<String>,
     /// True if the bundle's files indicate that students' code can't read the tests or write the result.
     pub is_protected: bool,
+    /// True if the bundle mentions Gradescope's metadata file, or a library that is known to read it.
+    pub mentions_metadata: bool,
     /// The programs that the bundle's scripts start.
     pub(crate) needs: Needs,
     /// The instructor's hints for failed tests.
@@ -91,17 +95,24 @@ impl Bundle {
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
         repair_scripts(&open, &folder, state)?;
         let mut digest = blake3::Hasher::new();
-        let mut uses_lectern_check = false;
-        hash_folder(&open, "", &mut digest, &mut uses_lectern_check).map_err(|error| Error::io(path, error))?;
+        let (mut uses_lectern_check, mut mentions_metadata) = (false, false);
+        let mut search = |text: &str| {
+            uses_lectern_check |= text.contains("lectern-check student");
+            mentions_metadata |= METADATA_SIGNS.iter().any(|sign| text.contains(sign));
+        };
+        hash_folder(&open, "", &mut digest, &mut search).map_err(|error| Error::io(path, error))?;
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
-        let setup = setup.filter(|_| !contract.runs_setup_script());
+        let setup = setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', ""));
+        let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
+        let is_test_step = contract.mentions_setup_script() && needs.runs_setup_script;
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
         Ok(Self {
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
             is_protected: contract.is_protected(uses_lectern_check),
-            setup: setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', "")),
+            setup: setup.filter(|script| !is_test_step || fetches_files(script)),
             digest: digest.finalize().to_hex().to_string(),
-            needs: Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?,
+            mentions_metadata,
+            needs,
             is_legacy,
             contract,
             folder,
@@ -121,10 +132,16 @@ impl Bundle {
     }
 }
 
+/// Returns true if a script downloads without a package manager. The preparation keeps such files only from `setup.sh`.
+fn fetches_files(script: &str) -> bool {
+    let mut lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
+    lines.any(|line| ["curl ", "wget ", "git clone", "git fetch", "git pull"].iter().any(|sign| line.contains(sign)))
+}
+
 /// Returns a digest of all file names and contents in a folder.
 pub(crate) fn folder_digest(path: &Path) -> Result<String> {
     let mut digest = blake3::Hasher::new();
-    let hashed = Folder::open(path).and_then(|folder| hash_folder(&folder, "", &mut digest, &mut false));
+    let hashed = Folder::open(path).and_then(|folder| hash_folder(&folder, "", &mut digest, &mut |_| {}));
     hashed.map_err(|error| Error::io(path, error))?;
     Ok(digest.finalize().to_hex().to_string())
 }
@@ -155,25 +172,26 @@ fn repair_scripts(folder: &Folder, path: &Path, state: &StateDir) -> Result<()> 
     Ok(())
 }
 
-/// Recursively adds a folder to `digest`. Sets `uses_lectern_check` if any file contains `lectern-check student`.
+/// Recursively adds a folder to `digest`. Calls `search` with the text of each small file.
 fn hash_folder(
     folder: &Folder,
     path: &str,
     digest: &mut blake3::Hasher,
-    uses_lectern_check: &mut bool,
+    search: &mut dyn FnMut(&str),
 ) -> io::Result<()> {
     for entry in folder.entries()? {
         let path = format!("{path}/{}", entry.name.to_string_lossy());
         let is_executable = entry.mode & 0o100 != 0;
         digest.update(format!("{}:{path}:{:?}:{is_executable}:", path.len(), entry.kind).as_bytes());
         match entry.kind {
-            FileType::Directory => hash_folder(&folder.open_folder(&entry.name)?, &path, digest, uses_lectern_check)?,
+            FileType::Directory => hash_folder(&folder.open_folder(&entry.name)?, &path, digest, search)?,
             FileType::RegularFile => {
                 let (mut file, mut head) = (folder.open_file(&entry.name)?, Vec::new());
                 file.by_ref().take(MAX_SCRIPT_BYTES + 1).read_to_end(&mut head)?;
                 digest.update(blake3::Hasher::new().update(&head).update_reader(file)?.finalize().as_bytes());
-                *uses_lectern_check |= head.len() as u64 <= MAX_SCRIPT_BYTES
-                    && String::from_utf8_lossy(&head).contains("lectern-check student");
+                if head.len() as u64 <= MAX_SCRIPT_BYTES {
+                    search(&String::from_utf8_lossy(&head));
+                }
             }
             FileType::Symlink => drop(digest.update(folder.read_link(&entry.name)?.as_encoded_bytes())),
             _ => {}

@@ -315,6 +315,7 @@ fn legacy_checker_keeps_its_scoring() {
     let lab = with("autograde-Makefile", "all:\n\t@echo '{\"scores\": {\"Sum\": 3}}'\n");
     for (fixture, legacy, current) in [
         (python_grader(1), "2", Some("4")),
+        (Fixture::new().autograder("echo '<testcase/>' >results/a.xml"), "1", Some("0")),
         (with("autograding.json", r#"{"tests": [{"name": "no points", "run": "true"}]}"#), "0", Some("1")),
         (with("classroom.yml", &workflow(&json!([{"uses": "some/action@v1"}]), "true")), "4", None),
         (lab.bundle("lab.rb", "def raw_score"), "3", None),
@@ -349,4 +350,39 @@ fn repository_runs_its_own_setup_script() {
 #[test]
 fn find_succeeds_in_proc() {
     assert_eq!(Fixture::new().autograder(&format!("find /proc -maxdepth 3 && {FULL_SCORE}")).check(&[]).score(), "5");
+}
+
+#[test]
+fn autolab_packs_archive_of_other_format() {
+    let fixture = Fixture::new()
+        .bundle("autograde-Makefile", "all:\n\ttar -xOf handin.tar data.zip\n")
+        .bundle("lab.yml", "general:\n  handin_filename: handin.tar")
+        .submission("data.zip", "{scores: {Sum: 3}}");
+    assert_eq!(fixture.check(&[]).score(), "3");
+}
+
+fn read_bundle(fixture: &Fixture) -> Bundle {
+    let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
+    Bundle::read(&fixture.path("bundle"), runner.state()).unwrap()
+}
+
+#[test]
+fn setup_script_is_prepared_when_needed() {
+    for (command, script, is_prepared) in [
+        ("chmod +x setup.sh", "make", true),
+        ("chmod +x setup.sh && sudo bash -e setup.sh", "make", false),
+        ("./setup.sh", "[ -e /opt/tool ] || curl -o /opt/tool $URL", true),
+    ] {
+        let workflow = workflow(&json!([{"run": command}]), "true");
+        let fixture = Fixture::new().bundle(".github/workflows/classroom.yml", &workflow).bundle("setup.sh", script);
+        assert_eq!(read_bundle(&fixture).setup.is_some(), is_prepared, "{command}");
+    }
+}
+
+#[test]
+fn detects_mention_of_metadata() {
+    for (script, expected) in [("cat submission_metadata.json", true), ("pip install six", false)] {
+        let fixture = Fixture::new().autograder(script);
+        assert_eq!(read_bundle(&fixture).mentions_metadata, expected, "{script}");
+    }
 }

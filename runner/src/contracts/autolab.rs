@@ -111,7 +111,7 @@ impl Lab {
 
     /// Returns the expected file name if it is that of an archive.
     fn archive(&self) -> Option<&str> {
-        self.file.as_deref().filter(|name| is_archive(name) && !name.contains('/'))
+        self.file.as_deref().filter(|name| archive_format(name).is_some() && !name.contains('/'))
     }
 
     /// Parses the lab's YAML file. Returns `None` if the file has neither problems nor a file name.
@@ -146,7 +146,7 @@ impl Lab {
         if let (Some(name), [only]) = (&self.file, &files[..])
             && Path::new(name).components().count() == 1
             && only.name != **name
-            && (self.archive().is_none() || is_archive(&only.name.to_string_lossy()))
+            && (self.archive().is_none() || archive_format(&only.name.to_string_lossy()) == archive_format(name))
         {
             fs::rename(submission.join(&only.name), submission.join(name)).map_err(io_error)?;
         }
@@ -241,8 +241,10 @@ impl Lab {
     }
 }
 
-fn is_archive(name: &str) -> bool {
-    [".tar", ".tgz", ".tar.gz", ".zip"].iter().any(|extension| name.ends_with(extension))
+/// Returns the archive format that a file name indicates, ignoring compression.
+fn archive_format(name: &str) -> Option<&'static str> {
+    let formats = [(".tar", "tar"), (".tgz", "tar"), (".tar.gz", "tar"), (".zip", "zip")];
+    formats.into_iter().find_map(|(extension, format)| name.ends_with(extension).then_some(format))
 }
 
 /// Splits a text before its last non-empty line.

@@ -77,9 +77,9 @@ impl Contract {
         }
     }
 
-    /// Returns true if the tests run `setup.sh` themselves, so that the runner must not.
-    pub(crate) fn runs_setup_script(&self) -> bool {
-        matches!(self, Self::Classroom(tests) if tests.runs_setup_script())
+    /// Returns true if the bundle is a repository whose own commands mention its `setup.sh`.
+    pub(crate) fn mentions_setup_script(&self) -> bool {
+        matches!(self, Self::Classroom(tests) if tests.mentions_setup_script())
     }
 
     /// Returns the differences from the original system that an instructor should know about, such as skipped steps.

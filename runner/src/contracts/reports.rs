@@ -36,8 +36,9 @@ pub fn find(files: &Folder, is_legacy: bool) -> Result<Report, String> {
             results.read(&entry.name, remaining_bytes).map_err(|error| format!("{name} can't be used: {error}"))?;
         let bytes = bytes.unwrap_or_default();
         remaining_bytes = remaining_bytes.saturating_sub(bytes.len() as u64);
-        let parse = if extension == "xml" { junit } else { tap };
-        tests.extend(parse(&String::from_utf8_lossy(&bytes)).map_err(|error| format!("{name}: {error}"))?);
+        let text = String::from_utf8_lossy(&bytes);
+        let parsed = if extension == "xml" { junit_with(&text, Status::Failed, is_legacy) } else { tap(&text) };
+        tests.extend(parsed.map_err(|error| format!("{name}: {error}"))?);
         check_tests(tests.len())?;
     }
     if format.is_empty() {
@@ -77,11 +78,12 @@ fn status(is_passed: bool) -> Status {
 
 /// Parses a `JUnit` XML report.
 pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
-    junit_with(xml, Status::Failed)
+    junit_with(xml, Status::Failed, false)
 }
 
-/// Parses a `JUnit` XML report, and gives skipped tests the status `skipped`.
-pub fn junit_with(xml: &str, skipped: Status) -> Result<Vec<Test>, String> {
+/// Parses a `JUnit` XML report, and gives skipped tests the status `skipped`. A test without a name fails, unless the
+/// checker is a legacy one.
+pub fn junit_with(xml: &str, skipped: Status, is_legacy: bool) -> Result<Vec<Test>, String> {
     let attribute = |tag: &BytesStart, name: &str| {
         let value = tag.try_get_attribute(name).ok().flatten();
         let value = value.and_then(|value| value.normalized_value(XmlVersion::Implicit1_0).map(String::from).ok());
@@ -97,7 +99,7 @@ pub fn junit_with(xml: &str, skipped: Status) -> Result<Vec<Test>, String> {
             Event::Start(tag) | Event::Empty(tag) => {
                 match tag.local_name().as_ref() {
                     // pytest leaves an interrupted test without a name or a failure.
-                    "testcase" if attribute(&tag, "name").is_empty() => {
+                    "testcase" if !is_legacy && attribute(&tag, "name").is_empty() => {
                         tests.push(Test::new("Interrupted test", POINT, Status::Failed, ""));
                     }
                     "testcase" => tests.push(Test::new(attribute(&tag, "name"), POINT, Status::Passed, "")),

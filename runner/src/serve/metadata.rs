@@ -11,7 +11,10 @@ use serde_json::{Value, json};
 const NO_DUE_DATE_MS: i64 = 4_102_444_800_000;
 
 /// Returns the file's content, or `None` if the lease has no metadata.
-pub fn to_gradescope(lease: &v1::CheckLease) -> Option<Vec<u8>> {
+///
+/// Students' code may read the file, so it has SIS ids and the output of hidden tests only if `with_private` is set.
+/// Scores are always included, because a library may calculate the grade from them.
+pub fn to_gradescope(lease: &v1::CheckLease, with_private: bool) -> Option<Vec<u8>> {
     let (facts, checker) = (lease.metadata.as_ref()?, lease.checker.as_ref()?);
     let zone = TimeZone::get(&facts.time_zone).unwrap_or(TimeZone::UTC);
     let time = |ms: i64| {
@@ -21,13 +24,20 @@ pub fn to_gradescope(lease: &v1::CheckLease) -> Option<Vec<u8>> {
     let due = time(facts.due_at_ms.or(facts.closes_at_ms).unwrap_or(NO_DUE_DATE_MS));
     let late_due = facts.closes_at_ms.filter(|closes| facts.due_at_ms.is_some_and(|due| *closes > due)).map(time);
     let dates = json!({"release_date": time(facts.opens_at_ms), "due_date": due, "late_due_date": late_due});
-    let user = |it: &v1::CheckSubmitter| json!({"email": it.email, "id": it.number, "name": it.name, "sid": it.sis_id, "assignment": dates});
+    let user = |it: &v1::CheckSubmitter| {
+        let mut user = json!({"email": it.email, "id": it.number, "name": it.name, "assignment": dates});
+        // A library that needs the id should fail on a missing field, rather than grade with an empty one.
+        if with_private {
+            user["sid"] = json!(it.sis_id);
+        }
+        user
+    };
     let earlier = |it: &v1::EarlierAttempt| {
         json!({
             "submission_time": time(it.submitted_at_ms),
             "score": number(it.score.unwrap_or_default()),
             "autograder_error": it.score.is_none(),
-            "results": it.report.as_ref().map_or_else(|| json!({}), results),
+            "results": it.report.as_ref().map_or_else(|| json!({}), |report| results(report, with_private)),
         })
     };
     let metadata = json!({
@@ -52,10 +62,12 @@ pub fn to_gradescope(lease: &v1::CheckLease) -> Option<Vec<u8>> {
 }
 
 /// Converts a report back to `results.json`. Tests that limit submissions return this as their own result.
-fn results(report: &v1::CheckReport) -> Value {
+fn results(report: &v1::CheckReport, with_private: bool) -> Value {
     let test = |test: &v1::TestResult| {
+        let is_included = with_private || test.visibility() == v1::TestVisibility::Visible;
+        let output = if is_included { test.output.as_str() } else { "" };
         json!({
-            "name": test.name, "number": test.number, "tags": test.tags, "output": test.output,
+            "name": test.name, "number": test.number, "tags": test.tags, "output": output,
             "score": number(test.score), "max_score": number(test.max_score),
             "status": if test.passed { "passed" } else { "failed" },
             "visibility": match test.visibility() {
@@ -89,10 +101,37 @@ mod tests {
         let facts = v1::CheckMetadata { submitted_at_ms: 1_500, points: 200_000, earlier, ..Default::default() };
         let lease =
             v1::CheckLease { metadata: Some(facts), checker: Some(v1::Checker::default()), ..Default::default() };
-        let written: Value = serde_json::from_slice(&to_gradescope(&lease).unwrap()).unwrap();
+        let written: Value = serde_json::from_slice(&to_gradescope(&lease, true).unwrap()).unwrap();
         assert_eq!(written["created_at"], "1970-01-01T00:00:01.500000+00:00");
         assert_eq!(written["assignment"]["due_date"], "2100-01-01T00:00:00.000000+00:00");
         assert_eq!(written["assignment"]["total_points"], "20.0");
         assert_eq!(written["previous_submissions"][0]["autograder_error"], true);
+    }
+
+    #[test]
+    fn private_fields_are_optional() {
+        let test = |output: &str, visibility: v1::TestVisibility| v1::TestResult {
+            output: output.into(),
+            visibility: visibility.into(),
+            score: 75_000,
+            ..Default::default()
+        };
+        let tests = vec![
+            test("public", v1::TestVisibility::Visible),
+            test("secret", v1::TestVisibility::Hidden),
+            test("secret", v1::TestVisibility::AfterDueDate),
+        ];
+        let report = Some(v1::CheckReport { tests, ..Default::default() });
+        let facts = v1::CheckMetadata {
+            earlier: vec![v1::EarlierAttempt { report, ..Default::default() }],
+            submitters: vec![v1::CheckSubmitter { sis_id: "secret".into(), ..Default::default() }],
+            ..Default::default()
+        };
+        let lease =
+            v1::CheckLease { metadata: Some(facts), checker: Some(v1::Checker::default()), ..Default::default() };
+        for (with_private, secrets) in [(true, 3), (false, 0)] {
+            let written = String::from_utf8(to_gradescope(&lease, with_private).unwrap()).unwrap();
+            assert_eq!(["secret", "public", "7.5"].map(|text| written.matches(text).count()), [secrets, 1, 3]);
+        }
     }
 }

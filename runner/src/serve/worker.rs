@@ -157,7 +157,7 @@ impl Worker {
         let history = if settings.history { Some(self.download_history(lease).await?) } else { None };
         let limits = limits(settings.limits.unwrap_or_default());
         let (runner, ends_at_ms, total) = (Arc::clone(&self.runner), lease.ends_at_ms, checker.total);
-        let metadata = metadata::to_gradescope(lease);
+        let metadata = metadata::to_gradescope(lease, prepared.bundle.mentions_metadata);
         let lease_time = Duration::from_millis(u64::try_from(ends_at_ms - now_ms() - CHECK_MARGIN_MS).unwrap_or(0));
         let timeout = lease_time.clamp(MIN_CHECK_TIME, MAX_WALL_TIME);
         let outcome = tokio::task::spawn_blocking(move || {

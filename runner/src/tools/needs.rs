@@ -116,6 +116,8 @@ pub struct Needs {
     pub path: Vec<String>,
     /// True if a submission can define commands, so a missing command may be the student's mistake.
     pub has_student_commands: bool,
+    /// True if the scripts run a file named `setup.sh`.
+    pub runs_setup_script: bool,
     /// The names of the source files that the checker expects in a submission.
     pub submitted_files: BTreeSet<String>,
     /// The commands that may download packages.
@@ -329,6 +331,9 @@ impl Scan<'_> {
 
     fn program(&mut self, name: &str, arguments: &[&str]) {
         self.download(name, arguments);
+        let is_shell = matches!(file_name(name), "sh" | "bash" | "source" | ".");
+        let is_setup = |word: &&str| file_name(word) == "setup.sh";
+        self.needs.runs_setup_script |= is_setup(&name) || is_shell && arguments.iter().any(is_setup);
         match (file_name(name), arguments) {
             ("source" | ".", [file, ..]) => {
                 let is_installed = is_system_path(file) || HOME_PATHS.iter().any(|home| file.starts_with(home));

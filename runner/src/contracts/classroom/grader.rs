@@ -210,12 +210,13 @@ impl Grader {
 
     fn read_pytest_report(&self, job: &JobRun, ended: &ProgramResult) -> Result<Vec<Test>> {
         let report = job.workspace.files()?.read(REPORT, MAX_REPORT_BYTES).map_err(|error| error.to_string());
-        let skipped = job.skipped_status();
-        let tests = report
-            .and_then(|report| reports::junit_with(&String::from_utf8_lossy(&report.unwrap_or_default()), skipped));
+        let (skipped, is_legacy) = (job.skipped_status(), job.workspace.bundle.is_legacy);
+        let tests = report.and_then(|report| {
+            reports::junit_with(&String::from_utf8_lossy(&report.unwrap_or_default()), skipped, is_legacy)
+        });
         let output = format!("{}{}", ended.output.text(), describe_failure(ended).unwrap_or_default());
         // The report of an interrupted run omits the remaining tests, so the first ones would share all points.
-        let is_interrupted = ended.code > 1 && !job.workspace.bundle.is_legacy;
+        let is_interrupted = ended.code > 1 && !is_legacy;
         Ok(match tests {
             Ok(tests) if tests.is_empty() || is_interrupted => self.failed(output),
             Ok(tests) => {

@@ -123,12 +123,12 @@ impl Tests {
         commands
     }
 
-    /// Returns true if the bundle is a repository whose own commands run its `setup.sh`.
-    pub fn runs_setup_script(&self) -> bool {
-        let runs_script = |command: &String| {
+    /// Returns true if the bundle is a repository whose own commands mention its `setup.sh`.
+    pub fn mentions_setup_script(&self) -> bool {
+        let mentions_script = |command: &String| {
             command.split([' ', '\n', ';', '&']).any(|word| matches!(word, "setup.sh" | "./setup.sh"))
         };
-        self.is_repository && !self.is_legacy && self.commands().iter().any(runs_script)
+        self.is_repository && !self.is_legacy && self.commands().iter().any(mentions_script)
     }
 
     /// Returns the differences from GitHub that an instructor should know about.
@@ -157,7 +157,7 @@ impl Tests {
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
         let submission = workspace.autograder().join("submission");
         let mut exclude = [&LISTS[..], &WORKFLOWS, &[HINTS_FILE]].concat();
-        exclude.extend((!self.runs_setup_script()).then_some("setup.sh"));
+        exclude.extend((!self.mentions_setup_script()).then_some("setup.sh"));
         workspace.state().copy(workspace.bundle.folder(), &submission, !self.is_repository, &exclude)
     }
 
