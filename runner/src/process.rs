@@ -216,14 +216,16 @@ fn spawn_reader(pipe: PipeReader) -> Reader {
     thread::spawn(move || Captured::read(pipe))
 }
 
-/// Returns the `prlimit` arguments for the per-process limits that the kernel enforces. The CPU and memory limits have
-/// some slack, so that `watch` detects excess usage before the kernel does.
+/// Returns the `prlimit` arguments for the per-process limits that the kernel enforces. The CPU limit has some slack,
+/// so that `watch` detects excess usage before the kernel does.
+///
+/// Memory is limited by the cgroup and by `watch` instead. `RLIMIT_DATA` counts memory that is only reserved, and a
+/// program built with `-fsanitize=address` reserves terabytes.
 fn resource_limits(limits: &Limits) -> Vec<OsString> {
     let limit = |name: &str, value: u64| (value != u64::MAX).then(|| format!("--{name}={value}").into());
     let cpu = limits.cpu.as_secs().saturating_add(2);
     [
         limit("cpu", if limits.cpu == Duration::MAX { u64::MAX } else { cpu }),
-        limit("data", limits.memory.saturating_mul(2)),
         limit("nproc", limits.processes),
         limit("fsize", limits.file),
         limit("core", 0),

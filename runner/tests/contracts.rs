@@ -158,7 +158,8 @@ fn runs_python_c_and_java_programs() {
             "gcc",
             "hello.c",
             "#include <stdio.h>\nint main(void) { puts(\"hello\"); }",
-            "gcc hello.c -o hello",
+            // The sanitizer reserves far more memory than the limit, but uses little of it.
+            "gcc -fsanitize=address hello.c -o hello",
             "./hello",
         ),
         (

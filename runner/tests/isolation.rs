@@ -56,6 +56,11 @@ fn memory_limit_covers_all_processes() {
 }
 
 #[test]
+fn memory_limit_stops_single_large_allocation() {
+    assert_stopped(&check("dd if=/dev/zero bs=2G count=1 | sleep 600", &["--memory", "128"]), "memory");
+}
+
+#[test]
 fn huge_output_is_truncated_with_note() {
     let run = check("head -c 10G /dev/zero; echo the end", &[]);
     assert_eq!(run.score(), "1", "{}", run.last_line);
