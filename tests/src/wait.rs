@@ -24,7 +24,7 @@ pub fn until_ok<T, E: Display>(description: &str, timeout: Duration, mut check: 
         match check() {
             Ok(found) => return found,
             Err(error) => {
-                assert!(started.elapsed() < timeout, "timed out after {timeout:?} waiting for {description}: {error}")
+                assert!(started.elapsed() < timeout, "timed out after {timeout:?} waiting for {description}: {error}");
             }
         }
         std::thread::sleep((started.elapsed() / 8).clamp(MIN_PAUSE, MAX_PAUSE));
