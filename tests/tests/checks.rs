@@ -132,6 +132,14 @@ fn trial_run_reports_missing_tool() {
     let trial = fixture.await_trial();
     assert!(trial["problems"].to_string().contains("no `no-such-tool`"), "{trial}");
     assert!(trial["notes"].to_string().contains("could forge the result"), "{trial}");
+}
+
+#[test]
+fn trial_without_solution_warns_about_limits() {
+    let fixture = Fixture::new();
+    fixture.set_checker(&[]);
+    let _runner = fixture.start_runner("first");
+    let trial = fixture.await_trial();
     assert!(trial["notes"].to_string().contains("needs over 1024 MiB"), "{trial}");
 }
 
