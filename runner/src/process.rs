@@ -223,7 +223,9 @@ fn spawn_reader(pipe: PipeReader) -> Reader {
 /// program built with `-fsanitize=address` reserves terabytes.
 fn resource_limits(limits: &Limits) -> Vec<OsString> {
     let limit = |name: &str, value: u64| (value != u64::MAX).then(|| format!("--{name}={value}").into());
-    let cpu = limits.cpu.as_secs().saturating_add(2);
+    // The kernel samples CPU time for this limit, and can overcount on a busy machine. If the kernel killed a process
+    // first, a test would fail without naming the limit.
+    let cpu = limits.cpu.as_secs().saturating_mul(2).saturating_add(2);
     [
         limit("cpu", if limits.cpu == Duration::MAX { u64::MAX } else { cpu }),
         limit("nproc", limits.processes),
