@@ -141,7 +141,7 @@ build() {
     say 'Building changes …'
   else
     ensure_disk 6144 "$CARGO_TARGET_DIR"
-    say 'Building for the first time. This takes about 13 minutes on two cores, a third of it for RocksDB …'
+    say 'Building for the first time. This takes about 20 minutes on two cores, a fifth of it for RocksDB …'
     run_cargo build --package librocksdb-sys
     say 'RocksDB is built. Building the programs …'
   fi
