@@ -32,12 +32,12 @@ pub(crate) fn digest(value: &Value) -> Option<Vec<u8>> {
     (!value.is_null()).then(|| blake3::hash(value.to_string().as_bytes()).as_bytes()[..DIGEST_BYTES].to_vec())
 }
 
-/// Returns the digest that an entry has for a field.
+/// Returns the digest of `field` that is stored in `entry`.
 pub(crate) fn recorded(entry: &BaseEntry, field: &str) -> Option<Vec<u8>> {
     entry.fields.iter().find(|it| it.name == field).map(|it| it.digest.clone())
 }
 
-/// Returns the names of the part's fields that an entry has a digest for.
+/// Returns the names of the fields stored in `entry`, except for the `ONLY_PULLED` marker.
 pub(crate) fn recorded_names(entry: &BaseEntry) -> impl Iterator<Item = &String> {
     entry.fields.iter().map(|field| &field.name).filter(|name| name.as_str() != ONLY_PULLED)
 }
@@ -59,7 +59,8 @@ fn entry_of(part: &Part) -> BaseEntry {
     BaseEntry { name: part.id.name(), fields, ..BaseEntry::default() }
 }
 
-/// Returns each part with its position. Only the positions of modules and materials matter.
+/// Returns each part with its 1-based position among the parts of its kind. Only modules and materials are ordered, so
+/// all other parts get position 0.
 pub(crate) fn with_positions(parts: &Parts) -> impl Iterator<Item = (&Part, u32)> {
     let mut counts: BTreeMap<Kind, u32> = BTreeMap::new();
     parts.0.iter().map(move |part| {
@@ -87,7 +88,7 @@ impl Base {
         })
     }
 
-    /// Returns true if a run began to create the part, and didn't finish.
+    /// Returns true if an earlier apply started creating the part, but didn't finish.
     pub fn is_pending(&self, id: &PartId) -> bool {
         self.get(id).is_some_and(|entry| entry.pending)
     }
@@ -112,8 +113,8 @@ impl Base {
         }
     }
 
-    /// Records that the parts of `target` that `live` lacks are about to be created. If the run is interrupted, the
-    /// next run then knows that it may finish them.
+    /// Marks the parts that are about to be created as pending. These are in `target` but not in `live`. If this apply
+    /// is interrupted, the mark lets the next one finish creating them.
     pub fn begin(&mut self, target: &Parts, live: &Parts) {
         let live = live.by_id();
         for (part, position) in with_positions(target) {
@@ -123,11 +124,11 @@ impl Base {
         }
     }
 
-    /// Records the result of applying `folder`. `live` is the course afterwards. `target` is the course that the run
-    /// set out to make, or `None` if the run failed.
+    /// Records the result of applying `folder`. `live` is the course on the server afterwards. `target` is the intended
+    /// result, or `None` if the apply failed.
     ///
-    /// A field gets the folder's value as its base if the course has that value, or if the run has written it. Other
-    /// fields keep their base.
+    /// A field's base is set to its value in `folder` if `live` or `target` has the same value. Other fields keep their
+    /// base.
     pub fn record(&mut self, folder: &Parts, target: Option<&Parts>, live: &Parts, ids: &Ids) {
         let (live, written) = (live.by_id(), target.map(Parts::by_id).unwrap_or_default());
         for (part, position) in with_positions(folder) {

@@ -6,7 +6,8 @@ use crate::testing::{course, file};
 
 type Edit = fn(&mut Course, u32);
 
-/// An edit for each kind of part that has fields. Different numbers give different results.
+/// One sample edit for each kind of part that has fields. The new value depends on the argument `n`, so a test can make
+/// two conflicting edits to one field.
 const EDITS: [(Kind, Edit); 14] = [
     (Kind::Course, |it, n| it.about.title = format!("Title {n}")),
     (Kind::Policy, |it, n| it.policy.late_days = 10 + n),

@@ -177,7 +177,7 @@ pub fn cost_at(assignment: &v1::Assignment, at_ms: i64, subject: &str) -> Option
     Some(sentences.collect::<Vec<_>>().join(" "))
 }
 
-/// Returns true if an attempt that was on time keeps counting after a late one.
+/// Returns true if the student has an on-time attempt that would still count if they submitted again late.
 pub fn keeps_on_time_attempt(assignment: &v1::Assignment) -> bool {
     let rule = assignment.late_terms.as_ref().and_then(|terms| terms.rule.as_ref());
     let has_one = assignment.mine.is_some_and(|mine| mine.submitted_at_ms.is_some() && !mine.late);
@@ -202,7 +202,7 @@ pub fn quiz_warning(assignment: &v1::Assignment, limit_seconds: u32, now_ms: i64
     (!notices.is_empty()).then(|| notices.join(" "))
 }
 
-/// Converts a rule to JSON. The values are those that the options of `late set` take.
+/// Converts a late rule to JSON. Each value has the same format as the matching option of the `late set` command.
 pub fn to_json(rule: Option<&v1::LateRule>) -> Value {
     let Some(rule) = rule else { return Value::Null };
     let options = late_text::options(rule).into_iter().map(|(name, value)| {

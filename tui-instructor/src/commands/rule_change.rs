@@ -51,8 +51,8 @@ pub async fn apply_all<Q: Call + RuleWrite>(
     Ok(Some(responses))
 }
 
-/// Shows what an import does to grades, asks if needed, and stores the consent in the request. Returns false if the
-/// user cancels.
+/// Previews how an import affects grades, and asks for confirmation if needed. Records in `request` whether grades may
+/// be lowered. Returns false if the user cancels.
 pub async fn confirm_import(request: &mut impl RuleWrite, args: ImportArgs, session: &Session) -> Result<bool> {
     let writes = [request.to_request()];
     let consent = ConsentArgs { dry_run: false, lower: args.lower, yes: args.yes || args.preview };

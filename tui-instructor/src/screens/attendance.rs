@@ -1,4 +1,5 @@
-//! The attendance list of an assignment. One key checks a student off, and a room code lets students check in.
+//! The attendance list of an assignment. Staff mark a student as present with one key. They can also display a
+//! temporary room code, which students enter to check themselves in.
 
 use lectern_cli::attendance::{format_code, note, state, summary};
 use lectern_proto::v1::{self, Presence};
@@ -41,7 +42,10 @@ const DIGITS: [[u8; 5]; 10] = [
     [7, 5, 7, 1, 7],
 ];
 
-/// Lists who was present. If the list is filtered to one section, new room codes and guests belong to that section.
+/// The screen for taking attendance.
+///
+/// If the list is filtered to one section, new check-in codes are created for that section. A student who is added from
+/// another section is recorded as its guest.
 pub struct AttendanceScreen {
     hw: AssignmentRef,
     list: List<v1::AttendanceRow, v1::ListAttendanceResponse>,
@@ -74,7 +78,7 @@ impl AttendanceScreen {
         self.list.ask(cx, Effect::Read(Read::Attendance(self.hw.clone())));
     }
 
-    /// Returns the students and guests of the shown section, even those whom a typed filter hides.
+    /// Returns the students and guests of the selected section, ignoring the text filter.
     fn room(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
         self.list.table().rows().iter().filter(|row| self.section.as_ref().is_none_or(|name| is_in(row, name)))
     }

@@ -92,7 +92,7 @@ pub(super) fn line(text: &str, max_bytes: usize) -> String {
     body(&words, max_bytes)
 }
 
-/// Returns a title that is not empty.
+/// Converts `text` to a one-line title. Returns `fallback` if the title would be empty.
 pub(super) fn title(text: &str, fallback: &str) -> String {
     let title = line(text, MAX_TITLE_BYTES);
     if title.is_empty() { fallback.to_owned() } else { title }
@@ -112,12 +112,12 @@ pub(super) fn flag(element: &Element, name: &str) -> bool {
     element.value(name) == "true"
 }
 
-/// Returns true if Canvas didn't show something in this workflow state to students.
+/// Returns true if this Canvas workflow state hides an item from students.
 pub(super) fn is_unpublished(state: &str) -> bool {
     !matches!(state, "" | "active" | "published" | "locked")
 }
 
-/// Parses points. Anything else counts as 0.
+/// Parses a number of points. Returns 0 if the text is invalid.
 pub(super) fn points(text: &str) -> i64 {
     lectern_items::parse_rounded_points(text).unwrap_or(0).clamp(0, MAX_POINTS)
 }
@@ -127,7 +127,8 @@ pub(super) fn percent(text: &str) -> u32 {
     u32::try_from((points(text) + 50) / 100).unwrap_or(u32::MAX).min(10_000)
 }
 
-/// Parses a date, and returns Unix milliseconds in whole seconds. Canvas writes UTC, usually without saying so.
+/// Parses a date into Unix milliseconds, dropping any fraction of a second. A date without a time zone is read as UTC,
+/// because Canvas writes UTC and usually omits the zone.
 pub(super) fn date(text: &str) -> Option<i64> {
     let text = text.trim_end_matches(" UTC");
     let in_utc = || Some(text.parse::<DateTime>().ok()?.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp());

@@ -31,8 +31,8 @@ impl<'s, 'a> Suspect<'s, 'a> {
     }
 }
 
-/// Looks for a suspect behind a wrong or missing value. `print` prints or returns the value, and `steps` are the
-/// statements that it depends on.
+/// Looks for the statement that caused a wrong or missing value. `print` is the statement that prints or returns the
+/// value. `steps` are the statements that the value depends on.
 pub(crate) fn find<'s, 'a>(
     program: &'s Program<'a>,
     print: &'s Statement<'a>,
@@ -60,7 +60,8 @@ pub(crate) fn find<'s, 'a>(
         .or_else(|| in_scope().find_map(|it| unused_variable(program, it, users())))
 }
 
-/// Looks for a suspect behind a value of the wrong type, among the lines up to `user` that share a variable with it.
+/// Looks for the cause of a type error in the statement `user`. Checks `user` and the earlier statements that share a
+/// variable with it.
 pub(crate) fn find_for_error<'s, 'a>(program: &'s Program<'a>, user: &Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let earlier = program.same_file(user).into_iter().rev().filter(|it| it.line <= user.line).take(MAX_CHECKED);
     earlier
@@ -169,8 +170,8 @@ fn unused_variable<'s, 'a>(
         return None;
     }
     let next_user = users.filter(|it| it.line > definition.line).min_by_key(|it| it.line);
-    // In a loop, blame the definition itself. It was probably meant to update a variable for the next iteration, but
-    // assigns to the wrong name.
+    // If the unused variable is assigned in a loop, blame that assignment instead of a later statement. The student
+    // probably meant to update another variable for the next iteration.
     let is_in_loop = program.enclosing(definition).iter().any(|it| it.is_loop());
     let statement = if is_in_loop { definition } else { next_user? };
     Some(Suspect { statement, reason: format!("{} from line {} is never used.", quote(name), definition.line) })

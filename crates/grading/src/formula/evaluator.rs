@@ -1,7 +1,7 @@
 //! Calculates compiled formulas for one student.
 //!
-//! A failure is a value, as in a spreadsheet. It spreads to whatever uses it, but not from the unused branch of an
-//! `if`, nor from a side of `and` or `or` that doesn't decide the result.
+//! Failures propagate like errors in a spreadsheet: an expression fails if one of its operands fails. The exceptions
+//! are the unused branch of an `if`, and an operand of `and` or `or` that doesn't decide the result.
 
 use std::cell::OnceCell;
 use std::cmp::Reverse;
@@ -26,7 +26,7 @@ pub(crate) enum Failure {
     Open,
     /// No work counts towards the total.
     NoWork,
-    /// `best` kept no item, but the formula needs one.
+    /// The formula needs a value from a list, but the `best` function dropped all of the list's items.
     EmptyList,
     DivisionByZero,
     TooLarge,
@@ -97,12 +97,12 @@ impl<'a> Evaluator<'a> {
         })
     }
 
-    /// Returns the points possible that the course percentage refers to.
+    /// Returns the total points possible in the groups that count towards the course percentage.
     pub fn possible(&self) -> i64 {
         self.program.catalog.counted_groups().map(|(index, _)| self.tally(index).possible).sum()
     }
 
-    /// Returns the course percentage of `possible` points.
+    /// Converts the student's course percentage to a score out of `possible` points.
     pub fn share_of(&self, possible: i64) -> Item {
         divide(fits(self.total()?.times(Number::from_points(possible)))?, Number::HUNDRED)
     }
@@ -245,7 +245,7 @@ fn has_left(item: &Item) -> bool {
     matches!(item, Err(Failure::Left(_) | Failure::Dropped))
 }
 
-/// Requires an item to have a value. An item that would only be omitted from its list becomes a real failure.
+/// Turns an omitted item (`Left` or `Dropped`) into an error, for callers that need a value.
 fn required(item: Item) -> Item {
     match item {
         Err(Failure::Left(assignment)) => Err(Failure::Excused(assignment)),

@@ -16,7 +16,7 @@ use crate::contracts::Parsed;
 const MAX_TOKENS: usize = 200;
 /// The maximum size of a text after its expressions are replaced.
 const MAX_TEXT_BYTES: usize = 1 << 20;
-/// The functions that replace the implicit `success()` of a condition.
+/// The functions that check a job's status. A condition that calls none of them implicitly requires `success()`.
 const STATUS_FUNCTIONS: [&str; 4] = ["success", "failure", "always", "cancelled"];
 /// The properties that are the same in every run, with the environment variables that hold them.
 pub const CONSTANTS: [(&str, &str, &str); 8] = [
@@ -38,7 +38,8 @@ static TOKEN: LazyLock<Regex> =
 pub struct Context {
     /// The `env` context.
     pub variables: BTreeMap<String, String>,
-    /// The `steps` and `matrix` contexts, by their whole path in lower case.
+    /// The values of the `steps.*` and `matrix.*` properties. Each key is a full path in lower case, such as
+    /// `matrix.os`.
     pub properties: BTreeMap<String, String>,
     /// The ids of the steps that use an action, in lower case.
     pub action_ids: BTreeSet<String>,
@@ -77,7 +78,8 @@ impl Context {
         value.filter(|_| parser.tokens.is_empty()).ok_or_else(|| format!("`{}` needs GitHub", expression.trim()))
     }
 
-    /// Returns true for an output that only GitHub can compute. An empty `cache-hit` is right, since nothing is cached.
+    /// Returns true if `path` names an action's output, which only GitHub can compute. `cache-hit` is an exception:
+    /// nothing is cached here, so it is always empty.
     fn is_action_output(&self, path: &str) -> bool {
         let output = path.strip_prefix("steps.").and_then(|rest| rest.split_once(".outputs."));
         output.is_some_and(|(id, name)| self.action_ids.contains(id) && name != "cache-hit")

@@ -249,7 +249,8 @@ fn erasure_deletes_draft_of_solo_team() {
     assert_gone(&class, &["draft-of-the-team"]);
 }
 
-/// Below feature level 10, applying an erasure must have the same effect as in release 0.2.0.
+/// Below feature level 10, an erasure must behave as in release 0.2.0, which left some work behind. Raising the feature
+/// level deletes that work.
 #[test]
 fn earlier_erasures_are_completed_after_upgrade() {
     let mut class = class_with_late_team(levels::COMPLETE_DELETION - 1);
@@ -399,8 +400,8 @@ fn export_splits_long_texts_into_pages() {
     }
 }
 
-/// Idempotency records from before the upgrade have no course id. Here, the name of a file pledged in another course
-/// contains the deleted course's slug. The pledge's idempotency record must still be kept.
+/// Deleting course `hist1` must not redact another course's idempotency record just because it mentions `hist1.txt`.
+/// This could happen because records from before the upgrade have no course id.
 #[test]
 fn upgrade_keeps_recorded_responses_of_other_courses() {
     let mut class = Class::new();

@@ -73,8 +73,10 @@ fn first_attempt(
     Ok(Some(found))
 }
 
-/// Returns true if the caller may read an attempt in the student's history. The history can include team attempts that
-/// were submitted without this student.
+/// Returns true if the caller may read an attempt in the history of student `user_id`.
+///
+/// Only attempts that a team submitted without this student are restricted. The student may read one if they are now in
+/// that team. Staff may read one if they oversee any of its authors.
 fn may_read(
     view: &View<'_>,
     access: &CourseAccess,

@@ -119,11 +119,11 @@ fn unlink_and_block(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str
     Ok(())
 }
 
-/// Removes a link, along with the rights and details that the account got through the link. Returns the removed link.
-/// The caller saves the record.
+/// Removes and returns the account's link to an identity provider. Also clears the email address, SIS id and right to
+/// create courses, if they came from that provider. The caller must save `record`.
 ///
-/// The linked person could have created tokens and keys, so all tokens and keys are revoked. The account's password and
-/// one-time code are kept, because a link can't be used to create them.
+/// If someone has signed in through the link, they may have created tokens and keys, so all of the account's tokens and
+/// keys are revoked. The password and one-time code are kept, because that person couldn't have set them.
 fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: &str) -> Result<Option<Identity>> {
     let Some(identity) = identities::take_link(tx, record, provider)? else { return Ok(None) };
     let before = record.user.clone().unwrap_or_default();

@@ -21,10 +21,11 @@ const PACK_NAME: &str = "git-history.pack";
 const SHA1_DIGITS: usize = 40;
 /// The number of hexadecimal digits in a SHA-256 commit id.
 const SHA256_DIGITS: usize = 64;
-/// The quota that a pack must leave free, for the submission's comment.
+/// The bytes of a student's storage quota that are set aside for the submission's comment. A git pack is only stored if
+/// this much quota remains afterwards.
 const COMMENT_BYTES: u64 = 1024;
 
-/// Adds a push to the upload session of a new pledge, and returns the session.
+/// Attaches a git push to the upload session of a new submission, and returns the updated session.
 ///
 /// A pack that can't be stored is left out, because the history must never prevent a submission.
 pub(crate) fn add(
@@ -60,8 +61,8 @@ pub(crate) fn add(
     Ok(session)
 }
 
-/// Returns the packs of `attempt`, or `None` if a new pack can't build on them. An `attempt` of 0 means that the new
-/// pack has no base, so the list is empty.
+/// Returns the file ids of the git packs of `attempt`, or `None` if they can't be the base of a new pack. If `attempt`
+/// is 0, the new pack has no base and the list is empty.
 fn base_packs(tx: &Tx<'_, '_>, session: &UploadRecord, attempt: u32) -> StoreResult<Option<Vec<String>>> {
     if attempt == 0 {
         return Ok(Some(Vec::new()));

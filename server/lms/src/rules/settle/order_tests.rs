@@ -33,8 +33,8 @@ enum Event {
 }
 
 impl Event {
-    /// Returns the index of the event's queue. Events share a queue, and so keep their order, if they overwrite each
-    /// other or their order affects a receipt.
+    /// Returns the index of the event's queue. Events in one queue are never reordered. Two events share a queue if one
+    /// overwrites the other, or if their order affects a receipt.
     fn queue(self) -> usize {
         match self {
             Self::Submit(..) | Self::Due(..) | Self::Extend(..) => 0,
@@ -89,7 +89,8 @@ fn any_event() -> impl Strategy<Value = Event> {
     ]
 }
 
-/// Runs the events, using `picks` to choose the queue that supplies each next event.
+/// Runs the events in a shuffled order. They are first split into queues (see [`Event::queue`]). At each step, the next
+/// number in `picks` selects a queue, and that queue's first event runs.
 ///
 /// A `Grade` event applies to the latest attempt that precedes it in `events`, or to the first attempt if none does.
 /// The event is delayed until that attempt has been submitted.
@@ -127,7 +128,7 @@ fn run(events: &[Event], picks: &[usize]) -> Class {
     class
 }
 
-/// Returns both students' cells, without the parts that record history.
+/// Returns Ada's and Bob's gradebook cells. Clears the fields that may depend on the order of events.
 fn gradebook(class: &Class) -> Vec<Cell> {
     let rows =
         [&class.ada, &class.bob].map(|user_id| Row::read(&class.world.store, &class.course_id, user_id).unwrap());
