@@ -21,8 +21,8 @@ const PACK_NAME: &str = "git-history.pack";
 const SHA1_DIGITS: usize = 40;
 /// The number of hexadecimal digits in a SHA-256 commit id.
 const SHA256_DIGITS: usize = 64;
-/// The bytes of a student's storage quota that are set aside for the submission's comment. A git pack is only stored if
-/// this much quota remains afterwards.
+/// The bytes set aside for the submission's comment. A git pack is only stored if this much remains of both the
+/// student's and the course's storage quota.
 const COMMENT_BYTES: u64 = 1024;
 
 /// Attaches a git push to the upload session of a new submission, and returns the updated session.
