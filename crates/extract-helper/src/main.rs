@@ -4,16 +4,9 @@
 //! The server runs this program for each document, through the `lectern_extract` library. The program can also be run
 //! by hand.
 //!
-//! Start at `main`. The `confine` module sets the limits, `parse` calls the PDF parser, `accents` repairs accented
-//! letters, `layout` finds formulas and pictures, `word` reads Word documents, and `render` draws pages.
+//! Start at `main`. The `confine` module sets the limits, and this crate's library reads the document.
 
-mod accents;
 mod confine;
-mod displaced;
-mod layout;
-mod parse;
-mod render;
-mod word;
 
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
@@ -23,6 +16,7 @@ use clap::Parser;
 use lectern_extract::{
     Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page, PageImage, is_docx,
 };
+use lectern_extract_helper::{parse, render, word};
 
 /// The stack size of the parser thread. This is enough for valid documents, even deeply nested ones. Unbounded
 /// recursion overflows the stack and kills the process.

@@ -41,7 +41,8 @@ use lectern_cli::{Error, Result, Session};
 
 use address::Address;
 pub use export::save_history;
-use service::{Caller, Request};
+use service::Caller;
+pub use service::{Request, Service};
 
 /// Submit work with `git push` and get it back with `git clone`. Git runs this program for addresses such as
 /// `lectern::cs101/hw1`.

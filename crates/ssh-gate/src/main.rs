@@ -16,13 +16,10 @@
 mod connection;
 mod install;
 mod keys;
-mod request;
 mod sandbox;
 mod settings;
 mod slots;
 mod sshd;
-mod system;
-mod users;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -31,6 +28,7 @@ use clap::{CommandFactory as _, Parser, Subcommand};
 use lectern_cli::{Error, Result, output};
 use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
+use lectern_ssh::{request, system, users};
 
 /// Serves the student program through this machine's OpenSSH: `ssh learn@HOST` and `ssh me@HOST`.
 #[derive(Parser, Debug)]

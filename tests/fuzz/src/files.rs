@@ -106,7 +106,7 @@ pub(crate) fn html(bytes: &[u8]) {
 }
 
 /// Builds a zip file. Returns `None` if a file name is invalid or duplicated.
-fn zipped(files: &[(&str, &[u8])]) -> Option<Vec<u8>> {
+pub(crate) fn zipped(files: &[(&str, &[u8])]) -> Option<Vec<u8>> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
         zip.start_file(*name, SimpleFileOptions::default()).ok()?;

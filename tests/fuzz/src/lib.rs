@@ -7,18 +7,21 @@
 //! ordinary tests, on the files in `seeds/` and on random mutations of those files.
 
 mod checkers;
+mod commands;
 mod credentials;
+mod documents;
 mod domain;
 mod files;
 mod folders;
 mod round_trip;
+mod search;
 mod texts;
 
 /// A fuzz target. It panics if the input exposes a bug.
 pub type Target = fn(&[u8]);
 
 /// All fuzz targets, sorted by name.
-pub const TARGETS: [(&str, Target); 42] = [
+pub const TARGETS: [(&str, Target); 47] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
     ("bundle", checkers::bundle),
@@ -34,6 +37,7 @@ pub const TARGETS: [(&str, Target); 42] = [
     ("folder", folders::folder),
     ("formula", texts::formula),
     ("gift", files::gift),
+    ("git_command", commands::git_command),
     ("grades", domain::grades),
     ("html", files::html),
     ("id_token", credentials::id_token),
@@ -49,17 +53,21 @@ pub const TARGETS: [(&str, Target); 42] = [
     ("ods", files::ods),
     ("packed", files::packed),
     ("pages", texts::pages),
+    ("pdf_layout", documents::pdf_layout),
     ("people", domain::people),
     ("qti", files::qti),
     ("quiz", files::quiz),
     ("receipt", files::receipt),
     ("roster", domain::roster),
     ("rubric", files::rubric),
+    ("search_query", search::query),
+    ("ssh_command", commands::ssh_command),
     ("ssh_key", credentials::ssh_key),
     ("table", files::table),
     ("teams", domain::teams),
     ("test_report", checkers::test_report),
     ("typed", texts::typed),
+    ("word_layout", documents::word_layout),
     ("workflow", texts::workflow),
 ];
 

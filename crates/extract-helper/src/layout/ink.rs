@@ -24,10 +24,13 @@ const MAX_FORMULA_HEIGHT: f64 = 150.0;
 /// The contents of a page in drawing order. Coordinates are in points, and `y` grows downwards.
 #[derive(Debug, Default)]
 pub struct Ink {
+    /// The bounds of the page.
     pub page: Rect,
     /// Converts from the PDF's own coordinates.
     pub transform: Affine,
+    /// The characters.
     pub glyphs: Vec<Glyph>,
+    /// The paths and images.
     pub shapes: Vec<Shape>,
 }
 
@@ -38,6 +41,7 @@ pub struct Glyph {
     pub text: String,
     /// The start of the glyph on its baseline.
     pub origin: Point,
+    /// The distance from `origin` to the start of the next glyph.
     pub advance: f64,
     /// The font size.
     pub size: f64,
@@ -54,12 +58,15 @@ pub struct Glyph {
 /// A path or an image on the page.
 #[derive(Clone, Copy, Debug)]
 pub struct Shape {
+    /// The bounding box of the visible part.
     pub bounds: Rect,
+    /// The kind of shape.
     pub kind: ShapeKind,
     /// True for a filled shape that is upright and thin. Office draws tall brackets and root signs this way.
     pub is_slender: bool,
 }
 
+/// Distinguishes bars and borders from the parts of a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ShapeKind {
     /// A path of horizontal and vertical lines, perhaps with rounded corners.
@@ -68,6 +75,7 @@ pub enum ShapeKind {
     Diagonal,
     /// Any other path.
     Drawing,
+    /// A bitmap.
     Image,
 }
 

@@ -29,7 +29,7 @@ use hayro::vello_cpu::kurbo::Rect;
 use lectern_extract::{FORMULA_MARK, PICTURE_MARK};
 
 pub use identify::{ParsedChar, identify, needs_parser};
-pub use ink::{Ink, record};
+pub use ink::{Glyph, Ink, Shape, ShapeKind, record};
 
 /// The line spacing, in ems, above which two lines belong to different paragraphs.
 const PARAGRAPH_GAP: f64 = 1.7;
