@@ -25,7 +25,7 @@ pub(crate) const ASSIGNMENTS: [&str; 9] =
 pub(crate) type Question<'a> = (&'static str, Box<dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>> + 'a>);
 
 /// Read methods that the leak tests don't have to cover, because they aren't about a course.
-const EXEMPT_METHODS: [&str; 12] = [
+const EXEMPT_METHODS: [&str; 11] = [
     "CheckGate",
     "GetStatus",
     "ListJoinTokens",
@@ -35,7 +35,6 @@ const EXEMPT_METHODS: [&str; 12] = [
     "ListWorkers",
     "CheckItems",
     "CheckCourse",
-    "ReadFilePages",
     // Outages are cluster-wide and look the same to everyone. Only instructors can plan an outage extension.
     "ListOutages",
     "PlanOutageExtension",
@@ -179,7 +178,8 @@ impl Scene {
             ask!(feedback::preview_feedback, PreviewFeedbackRequest { feedback: Some(given) });
         }
         for id in &self.file_ids {
-            all.push(("file", Box::new(move |view| Ok(files::open_file(view, id)?.encode_to_vec()))));
+            // `ReadFilePages` and `Download` both check permissions with `open_file`.
+            all.push(("ReadFilePagesRequest", Box::new(move |view| Ok(files::open_file(view, id)?.encode_to_vec()))));
         }
         for upload_id in self.upload_ids.iter().cloned() {
             ask!(uploads::get_upload, GetUploadRequest { upload_id: upload_id });
