@@ -2,6 +2,7 @@
 //! module never retries, so every attempt has its own outcome.
 
 use std::error::Error;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use http::uri::PathAndQuery;
@@ -18,6 +19,7 @@ use tonic_prost::ProstCodec;
 use tonic_types::StatusExt as _;
 
 use crate::network::Addresses;
+use crate::round::lock;
 use crate::service::{Answer, Refusal};
 
 /// The default timeout for one attempt.
@@ -35,7 +37,8 @@ pub struct Nodes {
     addresses: Addresses,
     /// One channel per slot (see `Addresses`).
     channels: Vec<Channel>,
-    timeout: Duration,
+    /// The timeout for one attempt. Clones share it.
+    timeout: Arc<Mutex<Duration>>,
 }
 
 impl Nodes {
@@ -55,13 +58,18 @@ impl Nodes {
             })
         };
         let channels = (1..=addresses.slot_count()).map(channel).collect::<Result<_, _>>()?;
-        Ok(Self { addresses: addresses.clone(), channels, timeout: CALL_TIMEOUT })
+        Ok(Self { addresses: addresses.clone(), channels, timeout: Arc::new(Mutex::new(CALL_TIMEOUT)) })
     }
 
-    /// Sets the timeout for one attempt.
+    /// Returns the same connections with a timeout of their own.
     #[must_use]
     pub fn with_timeout(self, timeout: Duration) -> Self {
-        Self { timeout, ..self }
+        Self { timeout: Arc::new(Mutex::new(timeout)), ..self }
+    }
+
+    /// Changes the timeout for later attempts, including those of clones.
+    pub fn set_timeout(&self, timeout: Duration) {
+        *lock(&self.timeout) = timeout;
     }
 
     /// Returns the number of nodes. Nodes are numbered from 1.
@@ -95,9 +103,10 @@ impl Nodes {
                 Err(status) => classify(&status),
             }
         };
-        tokio::time::timeout(self.timeout, attempt)
+        let timeout = *lock(&self.timeout);
+        tokio::time::timeout(timeout, attempt)
             .await
-            .unwrap_or_else(|_| Answer::Unknown(format!("no answer in {:?}", self.timeout)))
+            .unwrap_or_else(|_| Answer::Unknown(format!("no answer in {timeout:?}")))
     }
 
     /// Returns the cluster status as `node` sees it, or `None` if the request fails.
@@ -189,6 +198,15 @@ mod tests {
             panic!("a stale revision is a refusal");
         };
         assert_eq!(refusal.reason, "STALE_REVISION");
+    }
+
+    #[tokio::test]
+    async fn clones_share_timeout_unless_they_have_their_own() {
+        let nodes = Nodes::new(&Addresses::new("127.79.1", 1), &Trust::Loopback).unwrap();
+        let (shared, own) = (nodes.clone(), nodes.clone().with_timeout(Duration::MAX));
+        nodes.set_timeout(Duration::ZERO);
+        assert_eq!(*lock(&shared.timeout), Duration::ZERO);
+        assert_eq!(*lock(&own.timeout), Duration::MAX);
     }
 
     #[tokio::test]

@@ -29,6 +29,9 @@ use crate::workload::{Client, World};
 
 /// How long to wait for the cluster to elect a leader or answer a request.
 const TIMEOUT: Duration = Duration::from_secs(30);
+/// The timeout for one attempt after the last fault. On a busy machine, every answer can take longer than the short
+/// timeout that moves clients away from faulty nodes.
+const HEALED_CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// The minimum duration of a round. A round can end earlier if it reaches `MAX_ROUND_OPERATIONS`.
 const MIN_ROUND_DURATION: Duration = Duration::from_secs(15);
 /// The maximum number of rounds. Long runs use longer rounds to stay within this limit. The limit is needed because
@@ -342,6 +345,7 @@ async fn print_progress(world: &World<School>) {
 /// Ends all faults and waits until every node accepts a write. Returns how long that took.
 async fn recover(harness: &mut Harness) -> Result<Duration, String> {
     harness.nemesis.heal()?;
+    harness.nodes.set_timeout(HEALED_CALL_TIMEOUT);
     let started = Instant::now();
     let round = lock(&harness.world.rounds).last().cloned().ok_or("no round was opened")?;
     for node in 1..=harness.nodes.count() {
