@@ -48,11 +48,12 @@ impl<S: Service> Nemesis<S> {
         joined.await.map_err(|error| error.to_string())??;
         lock(&self.cluster).start(next)?;
         self.await_member(new, true).await?;
+        // If the response is lost, the node can exit before the repeated request is answered.
+        lock(&self.cluster).mark_oldest_leaving();
         retry_until_ok("the order to leave", async || {
             operator.call(v1::RemoveNodeRequest { node_id: oldest, only_ask: false }).await.map(drop)
         })
         .await?;
-        lock(&self.cluster).mark_oldest_leaving();
         self.await_member(oldest, false).await?;
         if self.poll_until(|cluster| (!cluster.is_alive(1)).then_some(())).await.is_none() {
             return Err("its process did not end when it had left".into());
