@@ -149,7 +149,7 @@ impl SectionArg {
 
 /// Fails if the server is older than version 0.3. It would ignore the sections, and show the content to everyone.
 pub async fn require_audiences(session: &Session) -> Result<()> {
-    if session.status().await?.feature_level >= AUDIENCE_LEVEL {
+    if session.has_feature_level(AUDIENCE_LEVEL).await? {
         return Ok(());
     }
     let message = "choosing sections needs a server of version 0.3 or later";

@@ -113,6 +113,11 @@ impl Session {
         status_with_retries(&self.client, self.timeout).await
     }
 
+    /// Returns true if the cluster has reached this feature level. Asks all nodes only if the first reports a lower one.
+    pub async fn has_feature_level(&self, level: u32) -> Result<bool> {
+        Ok(self.status().await?.feature_level >= level || self.client.feature_level().await >= level)
+    }
+
     /// Calls the server. If the response to a write is lost, running the same command again resumes that write instead
     /// of repeating it.
     pub async fn call<Q: Call>(&self, request: Q) -> Result<Q::Response> {

@@ -128,6 +128,13 @@ impl Client {
         self.statuses_within(self.shared.options.connect_timeout + self.shared.options.attempt_timeout).await
     }
 
+    /// Returns the highest feature level that any node reports, or 0 if none answers. A single node's level can be too
+    /// low, because a node that has just joined has not applied the log yet.
+    pub async fn feature_level(&self) -> u32 {
+        let statuses = self.statuses().await.into_iter().filter_map(|(_, status)| status.ok());
+        statuses.map(|status| status.feature_level).max().unwrap_or(0)
+    }
+
     /// Like [`Client::statuses`], but waits at most `timeout` for each node.
     pub(crate) async fn statuses_within(
         &self,

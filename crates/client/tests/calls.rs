@@ -72,6 +72,15 @@ async fn fails_over_to_discovered_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn feature_level_ignores_node_that_is_behind() {
+    let cluster = Cluster::start(3);
+    cluster.world().partitioned = Some(0);
+    let client = cluster.client(&[0]);
+    assert_eq!(client.status().await.unwrap().feature_level, 0);
+    assert_eq!(client.feature_level().await, 10);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn fails_over_when_node_hangs() {
     let cluster = Cluster::start(2);
     let client = Client::connect(cluster.short_attempt_options(&[0, 1])).unwrap();

@@ -435,6 +435,7 @@ impl ClusterService for Node {
         Ok(Response::new(v1::GetStatusResponse {
             cluster_id: "C1".into(),
             predecessor_ids: vec!["C0".into()],
+            feature_level: if world.partitioned == Some(self.number) { 0 } else { 10 },
             self_: Some(v1::NodeStatus { node_id: self.number as u64 + 1, ..Default::default() }),
             leader_id: leader.map_or(0, |leader| leader as u64 + 1),
             nodes: (0..).zip(&world.addresses).map(node).collect(),

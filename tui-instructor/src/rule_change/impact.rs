@@ -133,7 +133,7 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
 /// `WRONG_STATE`.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
     (error.is_transient() || error.reason() == "WRONG_STATE")
-        && session.status().await.is_ok_and(|status| status.feature_level < GRADING_RULES_LEVEL)
+        && session.has_feature_level(GRADING_RULES_LEVEL).await.is_ok_and(|has_level| !has_level)
 }
 
 #[cfg(test)]

@@ -129,5 +129,5 @@ pub fn old_server(feature: &str) -> Error {
 
 /// Fails if the server is older than version 0.3. Such a server would silently ignore the fields that `feature` sets.
 pub async fn require_new_server(feature: &str, session: &Session) -> Result<()> {
-    if session.status().await?.feature_level < GRADING_RULES_LEVEL { Err(old_server(feature)) } else { Ok(()) }
+    if session.has_feature_level(GRADING_RULES_LEVEL).await? { Ok(()) } else { Err(old_server(feature)) }
 }

@@ -20,7 +20,7 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
         .iter()
         .map(|token| json!({"name": token.name, "made_at": json::time(Some(token.created_at_ms))}))
         .collect();
-    let has_keys = session.status().await?.feature_level >= SSH_KEYS_LEVEL;
+    let has_keys = session.has_feature_level(SSH_KEYS_LEVEL).await?;
     let keys = if has_keys { ssh::keys(session).await? } else { Vec::new() };
     let keys: Value = keys.iter().map(ssh::key_json).collect();
     let account = json!({"account": json::user(&me), "tokens": names, "ssh_keys": keys});

@@ -72,7 +72,7 @@ impl Live {
         let modules = live.read_materials(session).await?;
         let items = live.read_questions(session).await?;
         let announcements = live.read_announcements(session).await?;
-        if with_base && stores_base(session).await? {
+        if with_base && session.has_feature_level(BASE_LEVEL).await? {
             let request =
                 |page_token| v1::ListCourseBaseRequest { course: slug.into(), page_size: PAGE_SIZE, page_token };
             live.base = Some(Base::new(pages::all(session, request).await?));
@@ -280,16 +280,6 @@ impl Live {
         }
         Ok(listed)
     }
-}
-
-/// Returns true if the cluster stores merge bases.
-async fn stores_base(session: &Session) -> Result<bool> {
-    if session.status().await?.feature_level >= BASE_LEVEL {
-        return Ok(true);
-    }
-    // A node that has just joined reports a low level until it has caught up, so ask the others too.
-    let statuses = session.client().statuses().await;
-    Ok(statuses.into_iter().any(|(_, status)| status.is_ok_and(|status| status.feature_level >= BASE_LEVEL)))
 }
 
 async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Details> {
