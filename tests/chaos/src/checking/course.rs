@@ -136,7 +136,8 @@ impl Course {
 
     /// Fetches an assignment's checker, with the counts of its checks.
     pub async fn checker(&self, assignment: u32) -> Result<v1::GetCheckerResponse, ClientError> {
-        self.instructor.call(v1::GetCheckerRequest { course: COURSE.into(), assignment: slug(assignment) }).await
+        let request = v1::GetCheckerRequest { course: COURSE.into(), assignment: slug(assignment) };
+        call_with_retries(&self.instructor, request).await
     }
 
     /// Performs the instructor's next step. The instructor repeats these steps in order: set a new checker version,

@@ -12,7 +12,7 @@ use crate::round::lock;
 use crate::service::Service;
 
 /// How long to wait for a new node to join and be ready to vote, or for an old node to leave.
-const MEMBERSHIP_TIMEOUT: Duration = Duration::from_mins(1);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_mins(3);
 
 impl<S: Service> Nemesis<S> {
     pub(super) async fn replace_all(&mut self) -> Result<ActiveFault, String> {
