@@ -404,7 +404,7 @@ fn pruned_json(pruned: &Pruned) -> Value {
 
 fn pruned_text(pruned: &Pruned) -> String {
     let Pruned { backups, kept, files, bytes, oldest_ms } = pruned;
-    let oldest = oldest_ms.map(|ms| format!(" What was deleted before {} is in none of them.", format_time(ms)));
+    let oldest = oldest_ms.map(|ms| format!(" What was purged before {} is in none of them.", format_time(ms)));
     format!(
         "Deleted {} with {} of {bytes} bytes; {} left.{}",
         words::count(backups.len(), "backup"),
