@@ -239,10 +239,6 @@ fn describe(user: &v1::User) -> String {
         "" => String::new(),
         name => format!(", sorted as {}", text::clean(name)),
     };
-    format!(
-        "{} – {} <{}>: {state}, {rights}, {sis_id}{sorted}",
-        user.username,
-        text::clean(&user.name),
-        text::clean(&user.email)
-    )
+    let email = if user.email.is_empty() { String::new() } else { format!(" <{}>", text::clean(&user.email)) };
+    format!("{} – {}{email}: {state}, {rights}, {sis_id}{sorted}", user.username, text::clean(&user.name))
 }

@@ -98,7 +98,11 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             let request =
                 v1::UpdateEnrollmentRequest { course, user, reason, section, more_sections, ..empty_update() };
             let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
-            show(&response.enrollment.unwrap_or_default(), session)
+            let enrollment = response.enrollment.unwrap_or_default();
+            session.show(json::enrollment(&enrollment), || {
+                let name = enrollment.person.as_ref().map_or("", |person| &person.name);
+                text::clean(&format!("{name} is now in {}.", own_sections(&enrollment)))
+            })
         }
         RosterCommand::State { course, user, state, reason } => {
             let state = Some(v1::EnrollmentState::from(state).into());
@@ -215,11 +219,13 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, section: &SectionArg
 /// permitted sections instead.
 pub fn section_of(enrollment: &v1::Enrollment) -> String {
     match &*enrollment.only_sections {
-        [] => {
-            [&enrollment.section].into_iter().chain(&enrollment.more_sections).cloned().collect::<Vec<_>>().join(", ")
-        }
+        [] => own_sections(enrollment),
         sections => format!("only {}", sections.join(", ")),
     }
+}
+
+fn own_sections(enrollment: &v1::Enrollment) -> String {
+    [&enrollment.section].into_iter().chain(&enrollment.more_sections).cloned().collect::<Vec<_>>().join(", ")
 }
 
 async fn issue_codes(

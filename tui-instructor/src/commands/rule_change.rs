@@ -146,7 +146,9 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
         ));
     }
     if plan.scaling.is_some() {
-        notes.push(format!("Scaled the typed scores. To undo that: grade undo {course}"));
+        notes.push(format!(
+            "Scaled the typed scores.\nTo undo that, run `grade undo {course}`, then set the old --points again."
+        ));
     }
     if let (Some(from), Request::UpdateAssignment(update)) = (plan.unscaled_from, first) {
         let (scores, from) = (text::count(impact.typed_scores, "score was", "scores were"), text::points(from));
