@@ -164,7 +164,7 @@ pub(crate) fn diagnose_exit_code(output: &str, program: &Program<'_>) -> Option<
     let is_exit = |it: &&Statement<'_>| {
         let is_in_main = || program.enclosing(it).last().is_some_and(|head| head.mentions("main"));
         let ends = it.mentions("exit") || (!it.is_python && it.keyword() == "return" && is_in_main());
-        ends && !it.code().mask.contains('0')
+        ends && !exits_with_zero(it.code().mask)
     };
     Some(Diagnosis {
         cause: Cause::Error,
@@ -175,4 +175,25 @@ pub(crate) fn diagnose_exit_code(output: &str, program: &Program<'_>) -> Option<
         question: "Where does your program end for this input, and with which code?".into(),
         ..Diagnosis::default()
     })
+}
+
+/// Returns true if a statement exits with, or returns, the literal 0.
+fn exits_with_zero(code: &str) -> bool {
+    let code: String = code.split_whitespace().collect();
+    ["exit(0)", "return0;", "return(0);"].into_iter().any(|exit| code.contains(exit))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_exit_code_zero_is_success() {
+        for code in ["sys.exit(0)", "exit( 0 );", "return 0;", "return (0);"] {
+            assert!(exits_with_zero(code), "{code}");
+        }
+        for code in ["exit(10)", "return 10;", "if (n < 0) exit(1);", "sys.exit(0 if ok else 1)"] {
+            assert!(!exits_with_zero(code), "{code}");
+        }
+    }
 }
