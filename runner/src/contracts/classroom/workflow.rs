@@ -281,11 +281,18 @@ pub fn require_foreground(script: &str) -> Parsed<()> {
         line.trim_end().strip_suffix('&').is_some_and(|rest| !rest.ends_with('&')) || line.contains(" & sleep")
     };
     match script.lines().find(is_background) {
-        Some(line) if !script.contains("kill") && !script.contains("wait") => {
+        Some(line) if !ends_background_job(script) => {
             Err(format!("`{}` would end before the next command; move it into the test's command", line.trim()))
         }
         _ => Ok(()),
     }
+}
+
+/// Returns true if a script names a command that stops a background job or waits for it to end.
+fn ends_background_job(script: &str) -> bool {
+    script
+        .split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_' | '.'))
+        .any(|word| matches!(word, "wait" | "kill" | "pkill" | "killall"))
 }
 
 /// Returns a step's action in lower case, without its version.
@@ -347,6 +354,17 @@ mod tests {
 
     fn parse(steps: &str) -> Workflow {
         Workflow::parse(&format!("jobs: {{a: {{steps: [{steps}]}}}}"), &|| Err("no list".into())).unwrap()
+    }
+
+    #[test]
+    fn wait_and_kill_are_whole_words() {
+        let is_accepted = |command: &str| require_foreground(&format!("npm start &\n{command}")).is_ok();
+        for command in ["wait", "make;wait $!", "/bin/kill $!", "pkill node", "trap 'kill $!' EXIT"] {
+            assert!(is_accepted(command), "{command}");
+        }
+        for command in ["npx wait-on tcp:3000", "./wait.sh", "./wait_for_port", "make skills"] {
+            assert!(!is_accepted(command), "{command}");
+        }
     }
 
     #[test]
