@@ -185,8 +185,8 @@ pub struct Limits {
     pub max_connections_per_address: Option<usize>,
 }
 
-/// The default upload rate, which is low enough for a shared disk.
-const UPLOAD_MIB_PER_SECOND: u64 = 16;
+/// The lowest rate limit for background writes. Small records need this much even if uploads are slow.
+const MIN_BACKGROUND_MIB_PER_SECOND: u64 = 48;
 
 impl Limits {
     /// Returns the rate limit for each database's background writes.
@@ -195,7 +195,7 @@ impl Limits {
     /// and once for the state, which takes twice the upload rate. Adding 50% for all other data gives a limit of three
     /// times the upload rate.
     pub(crate) fn background_mib_per_second(&self) -> u64 {
-        3 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND)
+        (3 * self.upload_mib_per_second).max(MIN_BACKGROUND_MIB_PER_SECOND)
     }
 }
 
@@ -209,7 +209,7 @@ impl Default for Limits {
             log_keep_entries: None,
             log_cap_mib: 4_096,
             snapshot_mib_per_second: 32,
-            upload_mib_per_second: UPLOAD_MIB_PER_SECOND,
+            upload_mib_per_second: 64,
             scrub_days: 7.0,
             scrub_mib_per_second: 8,
             disk_reserve_mib: 1_024,

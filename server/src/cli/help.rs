@@ -197,10 +197,10 @@ Paths are relative to its folder.
     snapshot_mib_per_second
                        speed of all snapshots together, in MiB per second [32]
     upload_mib_per_second
-                       speed of all uploads together, in MiB per second. Nodes
-                       write to their disks in the background at three times
-                       that, 48 at least. Raise it on all nodes if their disks
-                       are fast [16]
+                       top speed of all uploads together, in MiB per second.
+                       They slow down while they delay other writes. Nodes write
+                       to their disks in the background at three times that, 48
+                       at least. Use the same value on all nodes [64]
     scrub_days         how many days to take for checking all data on the disk;
                        0 to turn the check off [7]
     scrub_mib_per_second

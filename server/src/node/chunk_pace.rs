@@ -1,100 +1,194 @@
 //! Paces file chunks, so that uploads do not delay other commands.
 //!
-//! Chunks are limited to `limits.upload_mib_per_second`, so that the database has time to write the chunks to disk.
+//! Uploads run at up to `limits.upload_mib_per_second` until another command takes much longer than usual. Then they
+//! back off:
 //!
-//! Processing a chunk also keeps every node's CPU busy for milliseconds. So while other commands are being proposed,
-//! each chunk is delayed by at least the previous chunk's processing time. This leaves the CPUs free half of the time.
+//! * Only one chunk is in flight, so that little data is queued ahead of a command.
+//! * Each chunk waits for as long as the previous one took, which leaves the CPUs free half of the time.
+//! * The rate is lower, which leaves the disks time for syncs.
+//!
+//! The backoff fades while commands stay fast.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::throttle::Throttle;
 
-/// Chunks are slowed down for this long after a non-chunk command is proposed.
-const RECENT_MS: u64 = 250;
+/// The maximum total size of chunks that are proposed but not yet applied.
+const BYTES_IN_FLIGHT: u32 = 2 << 20;
+/// At full backoff, each byte of a chunk counts this many times against `BYTES_IN_FLIGHT`.
+const BACKOFF_WEIGHT: u32 = 8;
+/// The upload rate at full backoff, which is low enough for a shared disk.
+const BACKOFF_MIB_PER_SECOND: u64 = 16;
+/// The time in which a full backoff fades to nothing.
+const RECOVERY: Duration = Duration::from_secs(2);
+/// A command is slow if it takes more than this many times the usual latency.
+const SLOW_FACTOR: u32 = 3;
 /// The maximum pause between chunks. If processing a chunk took longer than this, CPU load was not the cause.
 const MAX_PAUSE: Duration = Duration::from_millis(100);
 
-/// Decides how long a file chunk must wait before it is proposed.
+/// Decides when a file chunk may be proposed.
 pub(super) struct ChunkPace {
-    throttle: Throttle,
-    /// When the last non-chunk command was proposed, or 0 if there has been none.
-    last_command_at_ms: AtomicU64,
-    /// How long the last chunk took, in microseconds.
-    last_chunk_us: AtomicU64,
+    in_flight: Arc<Semaphore>,
+    /// The configured rate limit.
+    cap: Throttle,
+    /// The lower rate limit. As the backoff fades, a smaller share of each chunk is charged against it.
+    backoff: Throttle,
+    latencies: Mutex<Latencies>,
+}
+
+#[derive(Default)]
+struct Latencies {
+    /// A moving average of the latency of commands while nothing is uploaded.
+    usual: Option<Duration>,
+    /// When a command was last slow during an upload.
+    slow_at: Option<Instant>,
+    last_chunk: Duration,
 }
 
 impl ChunkPace {
-    pub(super) fn new(mib_per_second: u64) -> Self {
+    pub(super) fn new(max_mib_per_second: u64) -> Self {
         Self {
-            throttle: Throttle::new(mib_per_second),
-            last_command_at_ms: AtomicU64::new(0),
-            last_chunk_us: AtomicU64::new(0),
+            in_flight: Arc::new(Semaphore::new(BYTES_IN_FLIGHT as usize)),
+            cap: Throttle::new(max_mib_per_second),
+            backoff: Throttle::new(BACKOFF_MIB_PER_SECOND),
+            latencies: Mutex::default(),
         }
     }
 
-    /// Returns how many full-size chunks the rate limit allows per second.
+    /// Returns how many full-size chunks the rate limits allow per second at full backoff.
     pub(super) fn chunks_per_second(&self) -> usize {
-        usize::try_from(self.throttle.bytes_per_second()).unwrap_or(usize::MAX) / lectern_proto::CHUNK_BYTES
+        let rate = self.cap.bytes_per_second().min(self.backoff.bytes_per_second());
+        usize::try_from(rate).unwrap_or(usize::MAX) / lectern_proto::CHUNK_BYTES
     }
 
-    /// Records that a non-chunk command was proposed. `now_ms` must come from a monotonic clock.
-    pub(super) fn record_command(&self, now_ms: u64) {
-        self.last_command_at_ms.store(now_ms.max(1), Ordering::Relaxed);
+    /// Records the latency of a command other than a chunk.
+    pub(super) fn record_command(&self, latency: Duration, now: Instant) {
+        let is_uploading = self.in_flight.available_permits() < BYTES_IN_FLIGHT as usize;
+        let mut latencies = self.latencies();
+        let usual = latencies.usual.unwrap_or(latency);
+        if !is_uploading {
+            // Clamp outliers, such as the import of a large roster.
+            latencies.usual = Some((usual * 7 + latency.min(usual * 2)) / 8);
+        } else if latency > usual * SLOW_FACTOR {
+            latencies.slow_at = Some(now);
+        }
     }
 
     /// Records the time between proposing a chunk and applying it.
-    pub(super) fn took(&self, took: Duration) {
-        self.last_chunk_us.store(u64::try_from(took.as_micros()).unwrap_or(u64::MAX), Ordering::Relaxed);
+    pub(super) fn record_chunk(&self, latency: Duration) {
+        self.latencies().last_chunk = latency;
     }
 
-    /// Waits until a chunk of this size may be proposed. The chunk only counts against the rate limit after the wait,
-    /// so a cancelled call does not delay others.
-    pub(super) async fn wait(&self, bytes: usize, now_ms: u64) {
-        let pause = self.throttle.charge(0, Instant::now()).max(self.pause_for_others(now_ms));
+    /// Waits until a chunk of this size may be proposed. Hold the permit until the proposal ends.
+    ///
+    /// The chunk only counts against the rate limits after the wait, so a cancelled call does not delay others.
+    pub(super) async fn admit(&self, bytes: usize) -> OwnedSemaphorePermit {
+        let weight = 1 + (BACKOFF_WEIGHT - 1) * self.backoff_percent(Instant::now()) / 100;
+        let permits = u32::try_from(bytes).unwrap_or(u32::MAX).saturating_mul(weight).min(BYTES_IN_FLIGHT);
+        let permit = self.in_flight.clone().acquire_many_owned(permits).await.expect("the semaphore is never closed");
+        let pause = self.pause(Instant::now());
         if !pause.is_zero() {
             tokio::time::sleep(pause).await;
         }
-        self.throttle.charge(bytes, Instant::now());
+        self.charge(bytes, Instant::now());
+        permit
     }
 
-    fn pause_for_others(&self, now_ms: u64) -> Duration {
-        let last_command_at_ms = self.last_command_at_ms.load(Ordering::Relaxed);
-        let is_alone = last_command_at_ms == 0 || now_ms.saturating_sub(last_command_at_ms) > RECENT_MS;
-        let took = Duration::from_micros(self.last_chunk_us.load(Ordering::Relaxed));
-        if is_alone { Duration::ZERO } else { took.min(MAX_PAUSE) }
+    /// Returns how long the next chunk must wait.
+    fn pause(&self, now: Instant) -> Duration {
+        let last_chunk = self.latencies().last_chunk.min(MAX_PAUSE);
+        self.charge(0, now).max(last_chunk * self.backoff_percent(now) / 100)
+    }
+
+    /// Charges `bytes` against both rate limits, and returns the longer wait.
+    fn charge(&self, bytes: usize, now: Instant) -> Duration {
+        let share = bytes / 100 * self.backoff_percent(now) as usize;
+        self.cap.charge(bytes, now).max(self.backoff.charge(share, now))
+    }
+
+    /// Returns 100 right after a slow command, falling to 0 within `RECOVERY`.
+    fn backoff_percent(&self, now: Instant) -> u32 {
+        let Some(slow_at) = self.latencies().slow_at else { return 0 };
+        let remaining = RECOVERY.saturating_sub(now.saturating_duration_since(slow_at));
+        u32::try_from(100 * remaining.as_millis() / RECOVERY.as_millis()).expect("a percentage fits in 32 bits")
+    }
+
+    fn latencies(&self) -> MutexGuard<'_, Latencies> {
+        self.latencies.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use std::pin::pin;
-    use std::task::{Context, Waker};
+    use std::task::{Context, Poll, Waker};
+
+    use lectern_proto::CHUNK_BYTES;
 
     use super::*;
 
-    #[test]
-    fn chunks_pause_briefly_after_recent_commands() {
-        let pace = ChunkPace::new(16);
-        assert_eq!(pace.chunks_per_second(), 64);
-        pace.took(Duration::from_millis(7));
-        assert_eq!(pace.pause_for_others(0), Duration::ZERO, "there was no other command");
-        pace.record_command(1_000);
-        assert_eq!(pace.pause_for_others(1_000), Duration::from_millis(7));
-        assert_eq!(pace.pause_for_others(1_000 + RECENT_MS), Duration::from_millis(7));
-        assert_eq!(pace.pause_for_others(1_001 + RECENT_MS), Duration::ZERO);
-        pace.took(Duration::from_secs(9));
-        assert_eq!(pace.pause_for_others(1_000), MAX_PAUSE);
+    const MS: Duration = Duration::from_millis(1);
+
+    fn try_admit(pace: &ChunkPace, bytes: usize) -> Option<OwnedSemaphorePermit> {
+        match pin!(pace.admit(bytes)).poll(&mut Context::from_waker(Waker::noop())) {
+            Poll::Ready(permit) => Some(permit),
+            Poll::Pending => None,
+        }
+    }
+
+    /// Returns a pace that has seen a command take `latency` during an upload, where 2 ms is usual. Also returns the
+    /// time of that command. It is in the future, so that the backoff doesn't fade while the test runs.
+    fn after_command(latency: Duration) -> (ChunkPace, Instant) {
+        let (pace, now) = (ChunkPace::new(u64::MAX), Instant::now() + Duration::from_hours(1));
+        pace.record_command(2 * MS, now);
+        let _uploading = try_admit(&pace, CHUNK_BYTES).unwrap();
+        pace.record_command(latency, now);
+        (pace, now)
     }
 
     #[tokio::test]
-    async fn cancelled_chunks_do_not_count_against_rate_limit() {
+    async fn uploads_run_at_full_speed_while_commands_are_fast() {
+        let (pace, now) = after_command(6 * MS);
+        pace.record_chunk(8 * MS);
+        let permits: Vec<_> = std::iter::from_fn(|| try_admit(&pace, CHUNK_BYTES)).collect();
+        assert_eq!(permits.len(), 8);
+        assert_eq!(pace.charge(1 << 30, now), Duration::ZERO);
+    }
+
+    #[tokio::test]
+    async fn slow_command_limits_rate_and_chunks_in_flight() {
+        let (pace, now) = after_command(7 * MS);
+        let _permit = try_admit(&pace, CHUNK_BYTES).unwrap();
+        assert_eq!(pace.in_flight.available_permits(), 0);
+        assert!(pace.charge(160 << 20, now) > Duration::from_secs(9));
+    }
+
+    #[tokio::test]
+    async fn pause_between_chunks_fades_over_time() {
+        let (pace, now) = after_command(7 * MS);
+        pace.record_chunk(Duration::from_secs(9));
+        assert_eq!(pace.pause(now), MAX_PAUSE);
+        pace.record_chunk(8 * MS);
+        assert_eq!([0, 1, 2].map(|halves| pace.pause(now + RECOVERY / 2 * halves)), [8 * MS, 4 * MS, Duration::ZERO]);
+    }
+
+    #[tokio::test]
+    async fn slow_command_without_upload_causes_no_backoff() {
+        let (pace, now) = after_command(2 * MS);
+        pace.record_command(Duration::from_secs(9), now);
+        assert_eq!(pace.backoff_percent(now), 0);
+        assert!(pace.latencies().usual < Some(3 * MS), "one outlier barely moves the average");
+    }
+
+    #[tokio::test]
+    async fn cancelled_chunks_do_not_count_against_cap() {
         const AN_HOUR_OF_BYTES: usize = 3_600 << 20;
         let pace = ChunkPace::new(1);
-        let passes_at_once =
-            || pin!(pace.wait(AN_HOUR_OF_BYTES, 0)).poll(&mut Context::from_waker(Waker::noop())).is_ready();
-        assert!(passes_at_once());
-        assert!(!passes_at_once() && !passes_at_once());
-        assert!(pace.throttle.charge(0, Instant::now()) <= Duration::from_hours(1));
+        assert_eq!(pace.chunks_per_second(), 4);
+        assert_eq!([(); 3].map(|()| try_admit(&pace, AN_HOUR_OF_BYTES).is_some()), [true, false, false]);
+        assert!(pace.pause(Instant::now()) <= Duration::from_hours(1));
     }
 }

@@ -93,9 +93,6 @@ pub(crate) use stats::TransferGuard;
 const CLUSTER_ENTRY_VERSION: u32 = 1;
 /// The maximum size of a command. A larger one would delay every command queued behind it.
 pub const MAX_COMMAND_BYTES: usize = 8 << 20;
-/// The maximum total size of file chunks that are proposed but not yet applied. This limits the amount of file data
-/// that can be queued ahead of a small command.
-const CHUNK_BYTES_IN_FLIGHT: usize = 512 << 10;
 /// The maximum total size of in-flight commands other than file chunks. Beyond this, the node reports that it is busy.
 const COMMAND_BYTES_IN_FLIGHT: usize = 64 << 20;
 /// The maximum number of pending proposals, and separately of pending reads.
@@ -145,9 +142,8 @@ pub(crate) struct Shared {
     stopping: AtomicBool,
     /// Set to make the node's threads exit.
     stopped: AtomicBool,
-    /// Limits the bytes of in-flight commands, with one permit per byte. File chunks use `chunk_budget` instead.
+    /// Limits the bytes of in-flight commands, with one permit per byte. File chunks use `chunk_pace` instead.
     command_budget: Arc<Semaphore>,
-    chunk_budget: Arc<Semaphore>,
     chunk_pace: ChunkPace,
     /// Limits the combined rate of snapshot transfers to all peers.
     pub(crate) snapshot_throttle: Throttle,
@@ -318,13 +314,13 @@ impl Node {
         }
         let is_chunk = matches!(command.body, Some(Body::PutChunk(_)));
         let permit = if is_chunk {
-            let permit = self.reserve_chunk(size).await?;
+            let admitted = tokio::time::timeout(PROPOSAL_DEADLINE, self.shared.chunk_pace.admit(size)).await;
+            let permit = admitted.map_err(|_| NodeError::Busy)?;
             // All nodes may have been suspended while the chunk was waiting. Such an outage must be recorded before the
             // chunk is proposed.
             self.wait_for_open_term().await?;
             permit
         } else {
-            self.shared.chunk_pace.record_command(self.shared.clock.monotonic_ms());
             self.reserve_command(size)?
         };
         command.version = COMMAND_VERSION;
@@ -337,8 +333,11 @@ impl Node {
         }
         let began = Instant::now();
         let outcome = self.submit(command.encode_to_vec(), permit).await;
+        let now = Instant::now();
         if is_chunk {
-            self.shared.chunk_pace.took(began.elapsed());
+            self.shared.chunk_pace.record_chunk(now - began);
+        } else if outcome.is_ok() {
+            self.shared.chunk_pace.record_command(now - began, now);
         }
         outcome
     }
@@ -361,22 +360,6 @@ impl Node {
     fn reserve_command(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
         let size = u32::try_from(size).map_err(|_| NodeError::TooLarge)?;
         self.shared.command_budget.clone().try_acquire_many_owned(size).map_err(|_| NodeError::Busy)
-    }
-
-    /// Reserves in-flight bytes for a file chunk, waiting until enough are free. The bytes are released when the
-    /// proposal ends, even if the caller has stopped waiting.
-    async fn reserve_chunk(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
-        let permits = u32::try_from(size.min(CHUNK_BYTES_IN_FLIGHT)).expect("the limit fits in 32 bits");
-        let shared = &self.shared;
-        let permit = shared.chunk_budget.clone().acquire_many_owned(permits);
-        match tokio::time::timeout(PROPOSAL_DEADLINE, permit).await {
-            Ok(Ok(permit)) => {
-                shared.chunk_pace.wait(size, shared.clock.monotonic_ms()).await;
-                Ok(permit)
-            }
-            Ok(Err(_)) => Err(NodeError::Stopping),
-            Err(_) => Err(NodeError::Busy),
-        }
     }
 
     /// Performs a linearizable read on any node. `f` receives the cluster time and a snapshot that includes every write
@@ -453,7 +436,7 @@ impl Node {
         Ok(confirmed)
     }
 
-    /// Returns how many full-size file chunks this node accepts per second.
+    /// Returns how many full-size file chunks this node accepts per second while uploads back off.
     pub(crate) fn chunks_per_second(&self) -> usize {
         self.shared.chunk_pace.chunks_per_second()
     }

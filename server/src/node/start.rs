@@ -31,8 +31,8 @@ use super::scrub::Scrubber;
 use super::snapshots::SnapshotWorker;
 use super::stats::Sizes;
 use super::{
-    CHUNK_BYTES_IN_FLIGHT, COMMAND_BYTES_IN_FLIGHT, Events, Inbox, MAX_COMMAND_BYTES, MAX_WAITING_CALLS, Member,
-    Members, Node, Pending, Readers, Shared, StateHandle, StatusBoard, disk_monitor, features, leader_tasks,
+    COMMAND_BYTES_IN_FLIGHT, Events, Inbox, MAX_COMMAND_BYTES, MAX_WAITING_CALLS, Member, Members, Node, Pending,
+    Readers, Shared, StateHandle, StatusBoard, disk_monitor, features, leader_tasks,
 };
 use crate::backup::last_backup;
 use crate::cluster_identity::{self, ClusterIdentity};
@@ -262,7 +262,6 @@ fn build_shared(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Resul
         stopping: AtomicBool::new(false),
         stopped: AtomicBool::new(false),
         command_budget: Arc::new(Semaphore::new(COMMAND_BYTES_IN_FLIGHT)),
-        chunk_budget: Arc::new(Semaphore::new(CHUNK_BYTES_IN_FLIGHT)),
         chunk_pace: ChunkPace::new(config.limits.upload_mib_per_second),
         members: watch::Sender::new(Arc::new(opened.members.clone())),
         snapshot_throttle: Throttle::new(config.limits.snapshot_mib_per_second),

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use rocksdb::Options;
 
-/// How often the rate limiter is refilled. Each refill allows about 256 KiB.
+/// How often the rate limiter is refilled. At 48 MiB/s, each refill allows about 256 KiB.
 const REFILL_MICROSECONDS: i64 = 5_000;
 /// The rate limiter serves compactions before flushes one time in `FAIRNESS`. This is RocksDB's default.
 const FAIRNESS: i32 = 10;
