@@ -4,7 +4,7 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use etcd_client::{Client, KvClient};
 use lectern_proto::CHUNK_BYTES;
@@ -143,15 +143,16 @@ impl System for Etcd {
         Ok(caller.clone())
     }
 
-    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<()> {
+    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<Duration> {
         let leader = self.leader(runtime)?;
         let client = runtime.block_on(Client::connect([address(leader, 2379)], None))?;
         let values = bytes.div_ceil(CHUNK_BYTES as u64);
-        let mut writers = JoinSet::new();
+        let (mut writers, began) = (JoinSet::new(), Instant::now());
         for first in 0..IN_FLIGHT as u64 {
             writers.spawn_on(put_values(client.kv_client(), (first..values).step_by(IN_FLIGHT)), runtime.handle());
         }
-        runtime.block_on(writers.join_all()).into_iter().collect()
+        runtime.block_on(writers.join_all()).into_iter().collect::<BenchResult<()>>()?;
+        Ok(began.elapsed())
     }
 
     fn stop_node(&mut self, node: u32, how: StopSignal) -> BenchResult<()> {

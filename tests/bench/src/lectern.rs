@@ -1,5 +1,7 @@
 //! A three-node Lectern cluster with one course, an open assignment and signed-in students.
 
+use std::time::{Duration, Instant};
+
 use lectern_client::{Client, Secret, v1};
 use lectern_tests::cluster::{PASSWORD, make_file};
 use lectern_tests::{Class, Cluster, load};
@@ -112,11 +114,21 @@ impl System for Lectern {
         self.student(student.channel(), number)
     }
 
-    fn fill(&mut self, _: &Runtime, bytes: u64) -> BenchResult<()> {
-        for begin in (0..bytes).step_by(FILE_BYTES as usize) {
-            self.class.student.run(&["submit", "cs101/work", &self.large_file(begin)]).ok();
+    fn fill(&mut self, _: &Runtime, bytes: u64) -> BenchResult<Duration> {
+        // Create all files first. Otherwise the nodes could flush between two uploads, outside the measured time.
+        let create = |offset| {
+            let path = self.class.file(&format!("large{offset}.bin"), "");
+            make_file(path.as_ref(), FILE_BYTES as usize, offset);
+            path
+        };
+        let files: Vec<String> = (0..bytes).step_by(FILE_BYTES as usize).map(create).collect();
+        let began = Instant::now();
+        for file in &files {
+            self.class.student.run(&["submit", "cs101/work", file]).ok();
         }
-        Ok(())
+        let took = began.elapsed();
+        files.iter().try_for_each(std::fs::remove_file)?;
+        Ok(took)
     }
 
     fn stop_node(&mut self, node: u32, how: StopSignal) -> BenchResult<()> {

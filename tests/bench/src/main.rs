@@ -34,6 +34,7 @@ mod run;
 mod sandbox;
 mod seeder;
 mod stats;
+mod store;
 mod storm;
 mod system;
 mod upload;

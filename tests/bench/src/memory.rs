@@ -2,7 +2,7 @@
 //! data and restarted before it is measured.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use tokio::runtime::Runtime;
 
@@ -88,9 +88,7 @@ fn measure_system(
     runtime: &Runtime,
     (bytes, turn): (u64, Duration),
 ) -> BenchResult<[Resident; 2]> {
-    let began = Instant::now();
-    system.fill(runtime, bytes)?;
-    let filled = began.elapsed().as_secs();
+    let filled = system.fill(runtime, bytes)?.as_secs();
     let mut writes = 0;
     while writes < SMALL_WRITES {
         writes += write(system, runtime, &format!("after{writes}"), turn)?;

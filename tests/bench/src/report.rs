@@ -32,7 +32,7 @@ impl Target {
 }
 
 /// The name, unit and target of each measurement that has a target.
-pub const TARGETS: [(&str, &str, Target); 19] = [
+pub const TARGETS: [(&str, &str, Target); 22] = [
     ("write_1", "/s", Target::AtLeast(1.1)),
     ("write_128", "/s", Target::AtLeast(1.1)),
     ("write_512", "/s", Target::AtLeast(1.1)),
@@ -42,11 +42,14 @@ pub const TARGETS: [(&str, &str, Target); 19] = [
     ("pause_term", "ms", Target::OursAtMost(100.0)),
     ("upload_p99", "ms", Target::AtMost(4.0)),
     ("upload_rate", "MB/s", Target::AtLeast(0.30)),
+    ("store_200mb", "MB/s", Target::AtLeast(0.8)),
     ("storm_p99", "ms", Target::OursAtMost(7.5)),
     ("memory_idle", "MB", Target::AtMost(0.5)),
     ("memory_load", "MB", Target::AtMost(0.5)),
     ("growth_write_p50", "ms", Target::AtMost(1.25)),
     ("growth_read_p50", "ms", Target::AtMost(1.25)),
+    ("growth_write_rate", "/s", Target::AtLeast(0.8)),
+    ("growth_read_rate", "/s", Target::AtLeast(0.8)),
     ("compaction_p99.9", "ms", Target::OursAtMost(100.0)),
     ("submit_128", "/s", Target::AtLeast(0.95)),
     ("gradebook_open", "ms", Target::AtMost(2.0)),

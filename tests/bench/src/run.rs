@@ -16,7 +16,7 @@ use crate::memory::Resident;
 use crate::report::{Comparison, format_number, load_header, load_line};
 use crate::stats::{Stats, median, ratio};
 use crate::system::{CONNECTIONS, NODES, READY_TIMEOUT, StopSignal, System, callers};
-use crate::{BenchResult, load, machine, memory, pause, print_line, upload};
+use crate::{BenchResult, load, machine, memory, pause, print_line, store, upload};
 
 /// How long and how large a benchmark run is.
 #[derive(Clone, Copy, Debug)]
@@ -48,7 +48,7 @@ const LOADS: [(&str, Workload, usize, bool); 5] = [
     ("read_leader_128", Workload::Read, 128, false),
     ("read_spread_128", Workload::Read, 128, true),
 ];
-/// The name that selects every measurement with a speed target: all loads and the upload.
+/// The name that selects every measurement with a speed target: all loads, the upload and storing 200 MB.
 const SPEED: &str = "speed";
 const UPLOAD: &str = "upload";
 /// The load after which memory use is measured.
@@ -76,11 +76,11 @@ struct SystemResults {
 }
 
 /// Runs every measurement that doesn't need a large state, printing results along the way. Returns the comparisons.
-pub fn all(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize) -> BenchResult<Vec<Comparison>> {
+pub fn all(runtime: &Runtime, program: Option<&Path>, run_size: RunSize) -> BenchResult<Vec<Comparison>> {
     let scratch = tempfile::tempdir()?;
     print_line(&format!("disk: {}", describe_sync_latency(scratch.path())?));
     let mut lectern = Lectern::start(runtime)?;
-    let mut etcd = etcd.map(|program| Etcd::start(runtime, program)).transpose()?;
+    let mut etcd = program.map(|program| Etcd::start(runtime, program)).transpose()?;
     print_line(&format!(
         "{NODES} nodes of each system; each load over {CONNECTIONS} connections, that of one client over 1; {} turns of {} s",
         run_size.turns,
@@ -103,6 +103,8 @@ pub fn all(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize) -> BenchRe
     let mut compared = compare_loads(&results);
     compared.extend(compare_pauses_and_memory(&results[0], &results[1]));
     compared.extend(uploads);
+    drop((lectern, etcd));
+    compared.push(store::measure(runtime, program, run_size.turns)?);
     Ok(compared)
 }
 
@@ -136,15 +138,16 @@ fn measure_uploads(
 }
 
 /// Runs only the loads whose names start with `name`, printing results along the way.
-pub fn only(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize, name: &str) -> BenchResult<Vec<Comparison>> {
+pub fn only(runtime: &Runtime, program: Option<&Path>, run_size: RunSize, name: &str) -> BenchResult<Vec<Comparison>> {
     let name = if name == SPEED { "" } else { name };
-    if ![UPLOAD].into_iter().chain(LOADS.map(|(load, ..)| load)).any(|load| load.starts_with(name)) {
-        let names: Vec<_> = LOADS.iter().map(|(load, ..)| *load).chain([UPLOAD, SPEED, memory::NAME]).collect();
+    if ![UPLOAD, store::NAME].into_iter().chain(LOADS.map(|(load, ..)| load)).any(|load| load.starts_with(name)) {
+        let names: Vec<_> =
+            LOADS.iter().map(|(load, ..)| *load).chain([UPLOAD, store::NAME, SPEED, memory::NAME]).collect();
         return Err(format!("no load is called {name}; there are {}", names.join(", ")).into());
     }
     let scratch = tempfile::tempdir()?;
     let mut lectern = Lectern::start(runtime)?;
-    let mut etcd = etcd.map(|program| Etcd::start(runtime, program)).transpose()?;
+    let mut etcd = program.map(|program| Etcd::start(runtime, program)).transpose()?;
     let mut systems: Vec<&mut dyn System> = vec![&mut lectern];
     if let Some(etcd) = &mut etcd {
         systems.push(etcd);
@@ -155,6 +158,10 @@ pub fn only(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize, name: &st
     let mut compared = compare_loads(&results);
     if UPLOAD.starts_with(name) {
         compared.extend(measure_uploads(runtime, &mut lectern, scratch.path(), run_size)?);
+    }
+    drop((lectern, etcd));
+    if store::NAME.starts_with(name) {
+        compared.push(store::measure(runtime, program, run_size.turns)?);
     }
     Ok(compared)
 }

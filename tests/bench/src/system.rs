@@ -38,8 +38,8 @@ pub trait System {
     /// Returns a caller that reuses the connection of `caller`. If the system has user accounts, `number` selects the
     /// account.
     fn share_connection(&self, caller: &Caller, number: usize) -> BenchResult<Caller>;
-    /// Writes `bytes` of incompressible data to the state, in values of 256 KiB.
-    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<()>;
+    /// Writes `bytes` of incompressible data to the state, in values of 256 KiB. Returns how long the writes took.
+    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<Duration>;
     /// Signals a node to stop. May return before the process has exited.
     fn stop_node(&mut self, node: u32, signal: StopSignal) -> BenchResult<()>;
     /// Restarts the stopped nodes and waits until all nodes are healthy.

@@ -20,7 +20,7 @@ use crate::lectern::Lectern;
 use crate::machine::DiskWatch;
 use crate::report::{Comparison, format_number, json_line, load_header, load_line, table};
 use crate::seeder::{Seeder, actor};
-use crate::stats::Stats;
+use crate::stats::{Stats, ratio};
 use crate::system::{NODES, System as _, callers};
 use crate::{BenchResult, load, machine, print_line};
 
@@ -63,7 +63,8 @@ struct FilledCluster {
     /// The size of one node's state on disk.
     state_bytes: f64,
     writes: Stats,
-    reads: Stats,
+    /// Reads on the leader, then on each follower.
+    reads: [Stats; NODES as usize],
     compacting: Stats,
     compactions: usize,
     /// The disk's sync latencies, measured by this program during the compactions.
@@ -119,9 +120,14 @@ fn storage_overhead(clusters: &[FilledCluster]) -> Option<f64> {
 fn compare(clusters: &[FilledCluster]) -> Vec<Comparison> {
     let [first, .., last] = clusters else { return Vec::new() };
     let p50 = |stats: &Stats| stats.percentile_ms(50.0);
+    let read_rates = last.reads.iter().zip(&first.reads).map(|(many, few)| (many.per_second(), few.per_second()));
+    let share = |&(many, few): &(Option<f64>, Option<f64>)| ratio(many, few).unwrap_or(0.0);
+    let (many, few) = read_rates.min_by(|one, other| share(one).total_cmp(&share(other))).unwrap_or_default();
     vec![
         Comparison::against("growth_write_p50", p50(&last.writes), p50(&first.writes)),
-        Comparison::against("growth_read_p50", p50(&last.reads), p50(&first.reads)),
+        Comparison::against("growth_read_p50", p50(&last.reads[0]), p50(&first.reads[0])),
+        Comparison::against("growth_write_rate", last.writes.per_second(), first.writes.per_second()),
+        Comparison::against("growth_read_rate", many, few).with_note("on the node that slows down most"),
         Comparison::against("compaction_p99.9", last.compacting.percentile_ms(99.9), p50(&last.compacting)),
     ]
 }
@@ -146,7 +152,7 @@ impl FilledCluster {
             lectern,
             state_bytes: 0.0,
             writes: Stats::default(),
-            reads: Stats::default(),
+            reads: Default::default(),
             compacting: Stats::default(),
             compactions: 0,
             syncs: Stats::default(),
@@ -175,12 +181,14 @@ impl FilledCluster {
         });
     }
 
-    /// Runs one turn of writes and one turn of reads.
+    /// Runs one turn of writes on the leader, and one turn of reads on each node.
     fn run_turn(&mut self, runtime: &Runtime, turn: usize, time: Duration) -> BenchResult<()> {
         let leader = self.lectern.leader(runtime)?;
         let processes = self.lectern.processes();
-        for (workload, sum) in [(Workload::Write, &mut self.writes), (Workload::Read, &mut self.reads)] {
-            let callers = callers(&self.lectern, runtime, (&[leader], CLIENTS, CLIENTS))?;
+        let nodes = (leader..=NODES).chain(1..leader);
+        let reads = nodes.zip(&mut self.reads).map(|(node, sum)| (Workload::Read, node, sum));
+        for (workload, node, sum) in [(Workload::Write, leader, &mut self.writes)].into_iter().chain(reads) {
+            let callers = callers(&self.lectern, runtime, (&[node], CLIENTS, CLIENTS))?;
             let (label, time) = (format!("{workload:?}{turn}"), async { tokio::time::sleep(time).await });
             let (stats, ()) =
                 runtime.block_on(load::run(callers, workload, (&label, Duration::ZERO), &processes, time))?;
@@ -274,7 +282,9 @@ impl FilledCluster {
     fn report(&self) {
         let load = |name: &str, stats: &Stats| print_line(&load_line(name, &self.objects.to_string(), stats));
         load("write", &self.writes);
-        load("read", &self.reads);
+        for (name, reads) in ["read", "read_follower", "read_follower"].iter().zip(&self.reads) {
+            load(name, reads);
+        }
         load("write_compacting", &self.compacting);
         let syncs = format_number(self.syncs.percentile_ms(99.9));
         print_line(&format!(
