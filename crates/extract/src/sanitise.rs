@@ -1,4 +1,4 @@
-//! Removes characters that must not reach a terminal or an index.
+//! Removes characters that must not reach a terminal or a search index.
 
 /// Makes text safe to display in a terminal and to index.
 ///

@@ -1,4 +1,4 @@
-//! Saves the history of an attempt for graders.
+//! Saves a student's attempt as a local git repository, so that graders can read its commit history.
 
 use std::fs;
 use std::path::Path;

@@ -5,20 +5,21 @@ use lectern_cli::assignment::accepts;
 use lectern_cli::{Error, Result, Session, assignment, pages, text, transfer};
 use lectern_proto::v1::{self, SubmissionType};
 
-/// The start of the comment of a pushed submission. The commit id follows.
+/// A submission made by `git push` has a comment that consists of this prefix and the commit id.
 pub const COMMENT_PREFIX: &str = "git commit ";
 
 /// A student's attempts, newest first. Older attempts are loaded on demand.
 pub struct History {
     request: v1::GetHistoryRequest,
-    /// The pages that were loaded so far, joined together.
+    /// All pages of the paginated response that were loaded so far, joined together.
     loaded: v1::GetHistoryResponse,
-    /// False if the cluster is too old to store packs.
+    /// False if the cluster's version is too old to store git packs, which hold the pushed commits.
     pub stores_packs: bool,
 }
 
 impl History {
-    /// Reads the history of `user`, or of the caller if `user` is empty. Attempt 0 selects the latest attempt.
+    /// Reads the attempts of `user`, or of the caller if `user` is empty. The history ends at the attempt numbered
+    /// `attempt`, or at the latest attempt if `attempt` is 0.
     pub async fn read(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<Self> {
         session.require_token()?;
         let AssignmentRef { course, assignment: slug } = assignment.clone();
@@ -61,7 +62,7 @@ impl History {
         &self.loaded.starters
     }
 
-    /// Returns the local name and hexadecimal digest of each file in the replaced starter versions.
+    /// Returns the local name and hexadecimal digest of each starter file, from every version except the current one.
     pub fn earlier_starter_files(&self) -> Vec<(String, String)> {
         let files = self.starters().iter().rev().skip(1).flat_map(|version| &version.files);
         let describe = |file: &v1::FileRef| (transfer::local_name_with_slashes(&file.name), text::hex(&file.digest));
@@ -83,20 +84,22 @@ impl History {
         self.loaded.attempts.iter().any(|it| it.git.as_ref().is_some_and(|git| git.master))
     }
 
-    /// Returns true if a clone may call its branch `master`. Pushes of release 0.2.0 don't record their branch.
+    /// Returns true if the student's clones might use the branch name `master`. That includes any student who pushed
+    /// with Lectern 0.2.0, which didn't record the branch name.
     pub fn uses_master(&self) -> bool {
         self.pushed_to_master() || self.loaded.attempts.iter().any(|it| it.git.is_none() && pushed_commit(it).is_some())
     }
 }
 
-/// Returns the commit that an attempt was pushed from. Release 0.2.0 names the commit only in the comment.
+/// Returns the id of the commit that was pushed as this attempt. Falls back to the submission's comment, which is the
+/// only place where Lectern 0.2.0 recorded the id.
 pub fn pushed_commit(attempt: &v1::HistoryAttempt) -> Option<&str> {
     let commit = attempt.git.as_ref().map(|git| &*git.commit).or(attempt.comment.strip_prefix(COMMENT_PREFIX))?;
     (matches!(commit.len(), 40 | 64) && commit.bytes().all(|digit| digit.is_ascii_hexdigit())).then_some(commit)
 }
 
-/// Builds the history from the calls that a cluster below feature level 10 supports. It has no packs, and only the
-/// current starter files.
+/// Builds the history from older RPCs, because a cluster below feature level 10 doesn't support `GetHistory`. The
+/// result has no git packs, and only the current version of the starter files.
 async fn read_from_old_cluster(
     assignment: &AssignmentRef,
     request: &v1::GetHistoryRequest,
@@ -142,7 +145,7 @@ mod tests {
 
     /// The commit id is parsed from a comment that students control, and is then passed to git as an argument.
     #[test]
-    fn accepts_only_commit_id_from_comment() {
+    fn commit_id_in_submission_comment_is_validated() {
         let commit = "2be396420af1c9de0000000000000000deadbeef";
         let attempt = |comment: &str| v1::HistoryAttempt { comment: comment.into(), ..Default::default() };
         assert_eq!(pushed_commit(&attempt(&format!("git commit {commit}"))), Some(commit));

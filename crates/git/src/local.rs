@@ -1,4 +1,5 @@
-//! Inspects the user's own repository. The remote helper can do that, but the service over ssh can't.
+//! Inspects the user's own repository. This works only when we run as a git remote helper on the user's machine, and
+//! not when we serve git over SSH.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,7 +10,7 @@ use crate::repository::{Repository, inherited_git, run};
 
 /// The repository in which the user ran git.
 pub struct Local {
-    /// The directory that holds its objects. Linked work trees share it.
+    /// The git directory that holds the repository's objects. It is shared by all work trees (see `git worktree`).
     common_dir: PathBuf,
     /// Its hash algorithm: `sha1` or `sha256`.
     pub object_format: &'static str,
@@ -21,12 +22,13 @@ impl Local {
         std::env::var_os("GIT_DIR")?;
         let output = run(&mut inherited_git(&["rev-parse", "--show-object-format", "--git-common-dir"])).ok()?;
         let (object_format, common_dir) = output.split_once('\n')?;
-        // Old versions of git don't know this option, and echo it instead of printing a format. Assume SHA-1 then.
+        // Old versions of git don't know `--show-object-format`, and echo the option itself. Assume SHA-1 then.
         let object_format = if object_format == "sha256" { "sha256" } else { "sha1" };
         Some(Self { common_dir: lectern_platform::fs::canonicalize(common_dir.as_ref()).ok()?, object_format })
     }
 
-    /// Makes a commit of this repository available in `repository`. Returns false if there is no such commit.
+    /// Lets `repository` read `commit` from the user's repository, through git's alternates mechanism. Returns false if
+    /// there is no such commit.
     pub fn lend(&self, commit: &str, repository: &Repository) -> Result<bool> {
         const ALTERNATES: &str = "objects/info/alternates";
         repository.write(ALTERNATES, self.common_dir.join("objects").as_os_str().as_encoded_bytes())?;

@@ -1,4 +1,4 @@
-//! Writes the pack that stores a pushed commit's history.
+//! Writes a git pack file that holds a pushed commit and its history.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Write as _};
@@ -7,8 +7,9 @@ use std::process::{Command, Stdio};
 
 use lectern_cli::text;
 
-/// Writes a pack with `commit` and its ancestors to `path`, omitting the objects of `base`. `git` must be a git command
-/// for the repository, without arguments. On failure, returns the reason why the history can't be stored.
+/// Writes a git pack with `commit` and its ancestors to `path`, omitting the objects reachable from the commit `base`.
+/// `git` must be a git command for the repository, without arguments. On failure, returns the reason why the history
+/// can't be stored.
 pub fn write(mut git: Command, commit: &str, base: Option<&str>, path: &Path, max_bytes: u64) -> Result<(), String> {
     if commit.len() != 40 {
         return Err("the repository uses SHA-256".into());
@@ -25,7 +26,7 @@ pub fn write(mut git: Command, commit: &str, base: Option<&str>, path: &Path, ma
         }
         Err(error) => format!("it can't be written: {error}"),
     };
-    // Free the space. The file may not exist.
+    // Delete the incomplete pack file. Ignore errors, since the file may never have been created.
     let _ = fs::remove_file(path);
     Err(reason)
 }
@@ -51,7 +52,7 @@ mod tests {
     use crate::repository::{Repository, run};
 
     #[test]
-    fn omits_base_and_respects_limit() {
+    fn git_pack_omits_base_commit_and_respects_size_limit() {
         let repository = Repository::create("sha1").unwrap();
         let tree = run(&mut repository.git(&["write-tree"])).unwrap();
         let long: String = (0..1_000_u32).map(|number| (number * 7919).to_string()).collect();

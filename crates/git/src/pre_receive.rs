@@ -18,10 +18,10 @@ const MAX_UPDATES_BYTES: u64 = 1 << 20;
 /// The file in the temporary repository that holds the [`Connection`].
 const CONNECTION_FILE: &str = "lectern-connection.json";
 
-/// The state of the student's history when the connection opened.
+/// A snapshot of the student's attempts, taken when `git push` connected and passed on to the `pre-receive` hook.
 ///
-/// The hook must not read the history again. Git checked the push against this state, so the cluster must refuse the
-/// push if the state has changed since.
+/// The hook must use this snapshot instead of reading the attempts again. Git checked the push against the snapshot, so
+/// the cluster must refuse the push if the attempts have changed since.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Connection {
     assignment: String,
@@ -29,15 +29,15 @@ pub struct Connection {
     pub follows: String,
     /// The number of the latest attempt.
     pub attempt: u32,
-    /// The commits of the latest attempt.
+    /// The state of the student's `main` branch, which ends at the latest attempt.
     pub main: Main,
     /// True if the latest attempt also belongs to teammates.
     shared: bool,
     /// True if an earlier push went to `master`.
     pub master: bool,
-    /// False if the cluster is too old to store packs.
+    /// False if the cluster's version is too old to store git packs, which hold the pushed commits.
     pub stores_packs: bool,
-    /// The name and hexadecimal digest of each file in the replaced starter versions.
+    /// The name and hexadecimal digest of each starter file, from every version except the current one.
     pub earlier_starters: Vec<(String, String)>,
 }
 
@@ -56,18 +56,19 @@ impl Connection {
         }
     }
 
-    /// Saves the state for the hook.
+    /// Writes `self` to a file in `repository`, for the `pre-receive` hook to read.
     pub fn save(&self, repository: &Repository) -> Result<()> {
         let json = serde_json::to_vec(self).map_err(|error| Error::io(CONNECTION_FILE, error.into()))?;
         repository.write(CONNECTION_FILE, json)
     }
 
-    /// Returns true if the hook hasn't run.
+    /// Returns true if the `pre-receive` hook hasn't run. The hook deletes `CONNECTION_FILE` after reading it.
     pub fn is_unread(repository: &Repository) -> bool {
         repository.git_dir().join(CONNECTION_FILE).exists()
     }
 
-    /// Reads the state and deletes its file. Git runs the hook in the repository's directory.
+    /// Reads and deletes `CONNECTION_FILE`. A relative path works, because git runs hooks in the repository's
+    /// directory.
     fn take() -> Result<Self> {
         let read = || -> io::Result<Self> {
             let json = fs::read(CONNECTION_FILE)?;
@@ -128,7 +129,8 @@ async fn submit(session: &Session) -> Result<()> {
     submission::submit(&Push { commit, assignment, late: options.late, master }, &connection, session).await
 }
 
-/// Refuses a commit that doesn't descend from the latest attempt, unless a student forces it over their own work.
+/// Refuses a push that would lose work, because `commit` doesn't descend from the latest attempt. A student can force
+/// such a push, unless the latest attempt is shared with teammates.
 fn require_no_loss(commit: &str, connection: &Connection, force: bool) -> Result<()> {
     let Connection { main: Main { tip, unstored, .. }, attempt, .. } = connection;
     let is_ancestor = |ancestor: &String| {
@@ -141,8 +143,8 @@ fn require_no_loss(commit: &str, connection: &Connection, force: bool) -> Result
     if connection.shared {
         return Err(Error::local_file(format!("this push would drop your team's attempt {attempt}. {advice}")));
     }
-    // If the latest commit is stored, the user's git has already compared the push with it. Git would have refused this
-    // push unless the user passed `--force`.
+    // If the cluster stores the latest attempt's commit, the user's git has already seen that this push isn't a
+    // fast-forward. It was sent anyway, so the user must have passed `--force`.
     if unstored.is_none() || force {
         return Ok(());
     }

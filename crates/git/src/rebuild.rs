@@ -1,4 +1,5 @@
-//! Rebuilds a student's `main` branch: the latest stored commit, then a generated commit for each later attempt.
+//! Rebuilds a student's `main` branch from their attempts. We load the latest pushed commit that the cluster has
+//! stored, and then generate a commit from the submitted files of each later attempt.
 //!
 //! A generated commit depends only on its parent and its attempt, so all clones agree on its id. Changing how these
 //! commits are built would rewrite the history under existing clones.
@@ -21,7 +22,7 @@ use crate::starter;
 
 /// The number of files to download at a time.
 const CONCURRENT_DOWNLOADS: usize = 4;
-/// The file that holds an attempt's text. Runners use the same name.
+/// The file name for an attempt that was submitted as text. The test runners use the same name.
 const TEXT_FILE: &str = "submission.txt";
 
 /// The state of a student's `main` branch.
@@ -29,10 +30,11 @@ const TEXT_FILE: &str = "submission.txt";
 pub struct Main {
     /// The commit of the latest attempt, or `None` if there is no attempt.
     pub tip: Option<String>,
-    /// The commit that the latest attempt was pushed from, if the cluster has no usable pack for that commit. In that
-    /// case, `tip` is a commit generated from the submitted files.
+    /// The id of the commit that was pushed as the latest attempt. Only set if the cluster has no usable git pack for
+    /// that commit, in which case `tip` is a substitute generated from the submitted files.
     pub unstored: Option<String>,
-    /// The number and commit of the attempt that the next pack can build on.
+    /// The number and commit id of an attempt whose history is already stored. The git pack of the next push can omit
+    /// that history.
     pub base: Option<(u32, String)>,
 }
 
@@ -43,11 +45,11 @@ pub struct Rebuild<'a> {
     session: &'a Session,
     /// The history that is being rebuilt.
     pub history: History,
-    /// The commit of each starter version. Empty until it is needed.
+    /// The commit id of each version of the starter files. Empty until `starters()` is first called.
     starters: Vec<String>,
-    /// Maps the file id of each pack loaded so far to whether git could read the pack.
+    /// Whether git could read each git pack that was downloaded so far, by file id.
     packs: BTreeMap<String, bool>,
-    /// The object id of each submitted file that was stored, by digest.
+    /// Maps a submitted file's digest to its git object id, for the files added to the repository so far.
     blobs: BTreeMap<Vec<u8>, String>,
 }
 
@@ -63,7 +65,7 @@ impl<'a> Rebuild<'a> {
         Self { repository, assignment, session, history, starters, packs, blobs }
     }
 
-    /// Builds the starter commits, and returns the commit of each version.
+    /// Returns a commit id for each version of the starter files. The first call creates the commits.
     pub async fn starters(&mut self) -> Result<&[String]> {
         if self.starters.is_empty() {
             self.starters =
@@ -97,7 +99,8 @@ impl<'a> Rebuild<'a> {
         Ok(main)
     }
 
-    /// Reads an attempt's packs and returns its commit. Returns `None` if the history is missing or damaged.
+    /// Downloads an attempt's git packs into the repository, and returns the id of the pushed commit. Returns `None` if
+    /// the packs are missing or damaged.
     async fn load(&mut self, attempt: &v1::HistoryAttempt) -> Result<Option<String>> {
         let packs = attempt.git.as_ref().map_or(&[][..], |git| &git.packs);
         let Some(commit) = pushed_commit(attempt).filter(|_| self.repository.is_sha1 && !packs.is_empty()) else {
@@ -109,15 +112,15 @@ impl<'a> Rebuild<'a> {
             let path = self.repository.scratch().join(local_name(pack));
             let mut index = self.repository.git(&["index-pack", "--stdin", "--fix-thin"]);
             let is_intact = match run(index.env("LC_ALL", "C").stdin(open(&path)?)) {
-                // The pack may be intact. Treating it as damaged would build a branch without commits that other clones
-                // already have.
+                // Git failed for a local reason, such as a full disk, so the git pack may be intact. If we skipped it
+                // as damaged, the branch would lack commits that other clones already have.
                 Err(error) if is_local_fault(&error) => return Err(error),
                 result => result.is_ok(),
             };
             self.packs.insert(pack.file_id.clone(), is_intact);
             fs::remove_file(&path).map_err(|error| Error::io(path, error))?;
         }
-        // The student uploaded the packs, so don't trust them. Check that they contain the commit with all its
+        // The student uploaded these git packs, so don't trust them. Check that they contain the commit with all its
         // ancestors and files.
         let peeled = format!("{commit}^{{commit}}");
         let is_complete = packs.iter().all(|pack| self.packs[&pack.file_id])
@@ -183,7 +186,8 @@ fn local_name(file: &v1::FileRef) -> String {
 
 /// Generates the commit of an attempt. `blobs` maps the digests of its files to object ids.
 ///
-/// The commit keeps the parent's executable bits, and the parent's files that a submission leaves out.
+/// Files that are executable in `parent` stay executable. Files that are never submitted, such as `.lectern.toml` or
+/// those with a disallowed extension, are carried over from `parent`.
 fn commit_attempt(
     repository: &Repository,
     parent: &str,
@@ -267,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_modes_and_left_out_files() {
+    fn generated_commit_keeps_executable_bits_and_unsubmittable_files() {
         let repository = Repository::create("sha1").unwrap();
         let files = [STARTER_FILE, "README.md", "old.py", "run.py*"];
         let (first, _) = commit(&repository, &root(&repository), &files, "", &[]);
@@ -277,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn distinguishes_damaged_pack_from_local_fault() {
+    fn damaged_git_pack_is_distinguished_from_machine_failure() {
         let repository = Repository::create("sha1").unwrap();
         assert!(!is_local_fault(&repository.run_with_input(&["index-pack", "--stdin"], b"PACK").unwrap_err()));
         for message in ["git failed: ", "git failed: fatal: write error: Disk quota exceeded"] {
@@ -293,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn skips_unsafe_and_conflicting_paths() {
+    fn generated_commit_omits_unsafe_and_conflicting_paths() {
         let repository = Repository::create("sha1").unwrap();
         let (first, _) = commit(&repository, &root(&repository), &["docs"], "", &[]);
         let (_, listed) = commit(&repository, &first, &[".git/a.py", "b/.GIT/a.py", "docs/a.py"], "", &["py"]);

@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 use lectern_cli::scratch::Scratch;
 use lectern_cli::{Error, Result};
 
-/// The name of the hook that submits the commit. Git runs the hook before accepting a push.
+/// The name of the git hook that submits a pushed commit. Git runs the hook before accepting a push.
 pub const HOOK: &str = "pre-receive";
 /// The email address in the commits that Lectern generates.
 pub const EMAIL: &str = "lectern@localhost";
@@ -37,7 +37,7 @@ const CONFIG: &str = "[core]
 pub struct Repository {
     scratch: Scratch,
     git_dir: PathBuf,
-    /// True if object ids are SHA-1 hashes, which all stored packs use.
+    /// True if this repository's object ids are SHA-1 hashes. All git packs that the cluster stores use SHA-1.
     pub is_sha1: bool,
 }
 
@@ -140,7 +140,8 @@ pub fn git() -> Command {
     command
 }
 
-/// Builds a `git init` command. The formats are set in the environment, because old versions of git lack the options.
+/// Builds a `git init` command. The hash algorithm and the ref format are set through environment variables, because
+/// old versions of git would reject the equivalent command-line options.
 pub fn init(object_format: &str) -> Command {
     let mut command = git();
     command.env("GIT_DEFAULT_HASH", object_format).env("GIT_DEFAULT_REF_FORMAT", "files");
@@ -148,8 +149,8 @@ pub fn init(object_format: &str) -> Command {
     command
 }
 
-/// Builds a git command for the repository that the environment names. That is the user's repository in the remote
-/// helper, and the temporary repository in the hook.
+/// Builds a git command that inherits our environment, including `GIT_DIR`. It acts on the user's repository when we
+/// run as a git remote helper, and on our temporary repository when we run as the `pre-receive` hook.
 pub fn inherited_git(args: &[&str]) -> Command {
     let mut command = Command::new("git");
     command.args(args).stdin(Stdio::null());

@@ -1,4 +1,5 @@
-//! Builds the `starter` branch: a root commit, then a commit for file modes and one for each correction.
+//! Builds the `starter` branch, which holds an assignment's starter files. The root commit adds the files, the next
+//! commit sets any executable bits, and each later update of the files adds another commit.
 //!
 //! The root commit must keep the id that release 0.2.0 gave it, because students' clones descend from it. Its files
 //! (including `.lectern.toml`), modes, author, date and message must therefore never change.
@@ -46,7 +47,7 @@ pub async fn build(
     Ok(commits)
 }
 
-/// Returns the settings that a version records.
+/// Builds assignment settings from the submission type and allowed extensions that were saved with `version`.
 pub fn settings(version: &v1::StarterVersion) -> v1::AssignmentSettings {
     let kind = if version.accepts_directory { SubmissionType::Directory } else { SubmissionType::Files };
     v1::AssignmentSettings {
@@ -93,7 +94,8 @@ fn commit_version(
     repository.commit(&tree, Some(&parent), at_ms, message)
 }
 
-/// Stores a folder and returns the id of its tree. Modes on disk are ignored, so that Windows gets the same id.
+/// Stores a folder in git and returns its tree id. File modes come from `executables` and not from the disk, so that
+/// the id is the same on Windows.
 fn write_tree(repository: &Repository, folder: &Path, executables: &[String]) -> Result<String> {
     let in_folder = |args: &[&str]| {
         let mut git = repository.git(&["-c", "core.fileMode=false"]);
@@ -110,7 +112,8 @@ fn write_tree(repository: &Repository, folder: &Path, executables: &[String]) ->
     run(&mut repository.git(&["write-tree"]))
 }
 
-/// Returns true if a pushed commit has the same files as the newest starter commit in its history. For use in the hook.
+/// Returns true if a pushed commit contains just the unmodified starter files, that is, the same files as the newest
+/// starter commit among its ancestors. Must be called from the `pre-receive` hook.
 pub fn is_unchanged(commit: &str) -> Result<bool> {
     let committer = format!("--committer=<{EMAIL}>");
     let newest = ["log", "-1", "--format=%T", "--regexp-ignore-case", "--grep=starter files", &committer, commit, "--"];
@@ -125,7 +128,7 @@ mod tests {
     /// The expected id of the root commit was produced with the git commands that release 0.2.0 runs. If any of these
     /// ids change, existing clones can't pull.
     #[test]
-    fn commit_ids_never_change() {
+    fn starter_commit_ids_never_change() {
         let (repository, assignment) = (Repository::create("sha1").unwrap(), AssignmentRef::new("cs101", "hw1"));
         let folder = repository.scratch().join("files");
         fs::create_dir(&folder).unwrap();

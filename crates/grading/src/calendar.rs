@@ -1,7 +1,7 @@
 //! Measures lateness in a course's time zone.
 //!
-//! A day ends at the time of day of the due date. It lasts 23 or 25 hours when the clocks change, and still counts as
-//! 24.
+//! Days are counted from the due time: if work is due at 18:00, each day of lateness ends at 18:00 local time. When
+//! daylight saving time starts or ends, such a day lasts 23 or 25 hours, but still counts as 24.
 
 use std::collections::BTreeSet;
 
@@ -42,7 +42,8 @@ impl Calendar {
         Self { zone, weekend, holidays }
     }
 
-    /// Returns the time that is `seconds` after `from_ms`. Whole days keep the time of day.
+    /// Returns the time that is `seconds` after `from_ms`. Adding whole days preserves the local time of day, even
+    /// across a daylight saving change.
     pub fn add(&self, from_ms: i64, seconds: u32) -> i64 {
         let rest_ms = i64::from(seconds % DAY_SECONDS) * 1000;
         self.add_days(from_ms, i64::from(seconds / DAY_SECONDS)).saturating_add(rest_ms)
@@ -126,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn day_ends_at_due_time() {
+    fn late_day_ends_at_due_time_across_dst() {
         let calendar = berlin(None);
         for (due, next_day) in [
             ("2026-06-10T18:00+02", "2026-06-11T18:00+02"),
@@ -140,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn skips_days_off() {
+    fn working_time_excludes_weekends_and_holidays() {
         let thursday = at("2026-04-02T16:00+02");
         let tuesday = at("2026-04-07T17:00+02");
         assert_eq!(berlin(None).working_ms(thursday, tuesday), 73 * HOUR_MS);

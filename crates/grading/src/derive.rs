@@ -1,13 +1,14 @@
 //! Derives a student's scores from the recorded attempts and grades, and from the current rules.
 //!
-//! [`derive()`] sees no history, so the order of submitting, grading and changing rules can't affect its result.
+//! [`derive()`] sees only the current state. Its result therefore doesn't depend on the order in which work was
+//! submitted, work was graded and rules were changed.
 //!
 //! * An attempt's due date is the current due date or the due date on its receipt, whichever is later.
 //! * A grader's score overrides test and quiz results, which override the points for submitting and for missing work.
 //! * Only the attempt that counts spends allowance units, such as late days. Frozen grades reserve their units first.
 //!   The other assignments then spend units in the order of submission.
 //!
-//! Every node must derive the same scores, so changing a result here needs a feature level.
+//! Every node must derive the same scores, so any change to the calculation needs a new cluster feature level.
 
 mod explain;
 
@@ -32,7 +33,7 @@ pub struct Work {
     pub grace_ms: i64,
     /// Whether the student is excused. The late deduction is calculated as usual, but no allowance units are spent.
     pub excused: bool,
-    /// The attempts, in any order. Those that can't count and have no score may be left out.
+    /// The attempts, in any order. The caller may omit an attempt if it has no score and can't count for the grade.
     pub attempts: Vec<Attempt>,
     /// How to select the attempt that counts.
     pub selection: Selection,
@@ -42,9 +43,10 @@ pub struct Work {
     pub results: Option<Source>,
     /// Whether submitting earns all points.
     pub points_for_submitting: bool,
-    /// The points for missing work, if the work is overdue.
+    /// The score that missing work gets automatically. Only set once the assignment is overdue.
     pub missing: Option<i64>,
-    /// The frozen score, if any. It is not recalculated, and keeps the allowance units that it spent.
+    /// The score, if it is frozen (exempt from recalculation). The allowance units spent on it, such as late days, stay
+    /// spent.
     pub frozen: Option<Score>,
 }
 
@@ -55,17 +57,17 @@ pub struct Attempt {
     pub number: u32,
     /// The submission time.
     pub submitted_ms: i64,
-    /// The due date on the receipt.
+    /// The due date at the time of submission, as recorded on the student's receipt.
     pub receipt_due_ms: Option<i64>,
-    /// Whether the receipt says that the attempt is late.
+    /// Whether the attempt was late at the time of submission, as recorded on the student's receipt.
     pub receipt_late: bool,
-    /// The student's current due date. Only needed if the receipt says late.
+    /// The student's current due date. Only needed if `receipt_late` is true.
     pub due_ms: Option<i64>,
     /// The result of the tests or the quiz.
     pub result: Option<Raw>,
-    /// Whether the deduction from `result` is waived.
+    /// Whether the late deduction from `result` is waived.
     pub waived: bool,
-    /// The most units that the attempt may spend.
+    /// The maximum number of allowance units, such as late days, that may be spent on this attempt.
     pub max_units: Option<u32>,
 }
 
@@ -81,7 +83,7 @@ pub enum Raw {
 /// The rule that selects the attempt that counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Selection {
-    /// The latest attempt that is on time, or else the latest.
+    /// The latest attempt that is on time, or the latest attempt if all are late.
     #[default]
     OnTime,
     /// The attempt with this number.
@@ -93,7 +95,7 @@ pub enum Selection {
     FirstBest,
     /// The last attempt.
     Last,
-    /// The last attempt, with the mean of all results.
+    /// The last attempt counts, but its score is the mean of all attempts' results.
     Mean,
 }
 
@@ -102,13 +104,13 @@ pub enum Selection {
 pub enum Source {
     /// A grader or a rubric.
     Person,
-    /// The assignment's checker.
+    /// The assignment's automated tests.
     Tests,
     /// A quiz.
     Quiz,
-    /// The points for submitting.
+    /// Full points, awarded just for submitting.
     Submitting,
-    /// The points for missing work.
+    /// The automatic score for overdue work that was never submitted.
     Missing,
 }
 
@@ -121,7 +123,7 @@ pub struct Given {
     pub attempt: u32,
     /// The score before deductions.
     pub raw: Raw,
-    /// Whether the deduction is waived.
+    /// Whether the late deduction is waived.
     pub waived: bool,
 }
 
@@ -136,9 +138,9 @@ pub struct Score {
     pub entered: i64,
     /// The late deduction.
     pub deducted: i64,
-    /// Whether the deduction is waived.
+    /// Whether the late deduction is waived.
     pub waived: bool,
-    /// The units that pay for the attempt's lateness.
+    /// The number of allowance units, such as late days, that offset the attempt's lateness.
     pub units: u32,
 }
 
@@ -147,41 +149,45 @@ pub struct Score {
 pub struct Outcome {
     /// The attempt that counts, or 0 if there is none.
     pub counted: u32,
-    /// The units that the work spends.
+    /// The number of allowance units, such as late days, spent on this assignment.
     pub units: u32,
-    /// Whether the attempt that counts is late, but its units make it count as on time.
+    /// Whether the attempt that counts is late, but is treated as on time because allowance units (such as late days)
+    /// cover all of its lateness.
     pub paid_on_time: bool,
     /// The score, if there is one.
     pub score: Option<Score>,
 }
 
-/// Derives the outcome of each work. `works` must include all of the student's work that can spend from `bank`.
+/// Derives a student's outcome for each assignment in `works`. Assignments share the late allowances in `bank`, so
+/// `works` must include every assignment that can use them.
 pub fn derive(works: &[Work], bank: &Bank) -> Vec<Outcome> {
     spend_until(works, bank, None).outcomes
 }
 
-/// Returns the units of `allowance` that the work at `position` can spend on an attempt submitted at `at_ms`. They
-/// include the units that its earlier attempts hold.
+/// Returns how many units of `allowance`, such as late days, are available for an attempt at `works[position]` that is
+/// submitted at `at_ms`. This includes the units already reserved for that assignment's earlier attempts.
 pub fn units_available(works: &[Work], bank: &Bank, allowance: &str, position: usize, at_ms: i64) -> u32 {
     let Spending { bank, held, .. } = spend_until(works, bank, Some((at_ms, position)));
     bank.get(allowance).copied().unwrap_or(0).saturating_add(held[position])
 }
 
-/// The state after some works have spent their units.
+/// The result of distributing a student's allowance units, such as late days, among their assignments.
 struct Spending {
     outcomes: Vec<Outcome>,
-    /// The units that are left.
+    /// The unspent units of each late allowance.
     bank: Bank,
-    /// The units that each work holds.
+    /// The allowance units spent on or reserved for each assignment.
     held: Vec<u32>,
 }
 
-/// Spends units in the order of submission. Stops before `end`, which is a time and a position in `works`.
+/// Distributes the allowance units in `bank` among the assignments, in the order of submission. If `end` is given,
+/// stops before that submission, which is identified by its time and its index in `works`.
 fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spending {
     let mut bank = bank.clone();
     let mut held: Vec<u32> = works.iter().map(Work::reserved_units).collect();
-    // Hand out units in the order of submission. Each assignment gets one turn, which decides its outcome. Each late
-    // attempt that was replaced gets an earlier turn, which only reserves units for the assignment.
+    // Assignments take turns to draw allowance units, in the order of submission. Each assignment gets one turn that
+    // decides its outcome. If the student resubmitted, each superseded late attempt adds an earlier turn, which only
+    // reserves units for the assignment.
     let mut turns = Vec::new();
     for (at, work) in works.iter().enumerate() {
         work.spend(&mut bank, held[at]);
@@ -242,13 +248,14 @@ impl Attempt {
 }
 
 impl Work {
-    /// Returns true if an attempt is late by both its receipt and the current due date.
+    /// Returns true if an attempt was late when it was submitted, and is still late under the current due date.
     pub fn is_late(&self, attempt: &Attempt) -> bool {
         self.is_late_by(attempt, attempt.due_ms)
     }
 
-    /// Returns true if any attempt that can count would use allowance units. This includes excused work, which spends
-    /// no units but whose deduction still depends on them.
+    /// Returns true if the assignment would use allowance units, such as late days, for any attempt that could count
+    /// for the grade. This includes excused work: it spends no units, but its deduction depends on how many are
+    /// available.
     pub fn wants_units(&self) -> bool {
         self.candidates().iter().any(|attempt| self.units(&Attempt { max_units: None, ..**attempt }, u32::MAX) > 0)
     }
@@ -278,7 +285,7 @@ impl Work {
         due_ms.map_or(0, |due_ms| self.rule.late_ms(due_ms, attempt.submitted_ms))
     }
 
-    /// Returns how many of the `available` units an attempt would spend.
+    /// Returns how many of the `available` allowance units, such as late days, an attempt would spend.
     fn units(&self, attempt: &Attempt, available: u32) -> u32 {
         let given = self.given.filter(|given| given.attempt == attempt.number);
         if given.map_or(attempt.waived, |given| given.waived) {
@@ -298,13 +305,14 @@ impl Work {
         }
     }
 
-    /// Returns the work's place in the order of spending: the time of its first late attempt that can count.
+    /// Returns the submission time of the first late attempt that could count for the grade. Assignments receive
+    /// allowance units, such as late days, in the order of this time.
     fn spends_at_ms(&self) -> Option<i64> {
         self.candidates().iter().filter(|attempt| self.is_late(attempt)).map(|attempt| attempt.submitted_ms).min()
     }
 
-    /// Returns the submission time and the units of each late attempt that the counted attempt replaced. These units
-    /// stay reserved, so that resubmitting doesn't move units between this assignment and others.
+    /// Returns the submission time and the allowance units of each late attempt that was superseded by a resubmission.
+    /// These units stay reserved, so that resubmitting doesn't move late days between this assignment and others.
     fn earlier_claims(&self) -> Vec<(i64, u32)> {
         let [counted] = self.candidates()[..] else { return Vec::new() };
         if self.excused || self.frozen.is_some() {
@@ -316,7 +324,7 @@ impl Work {
         self.attempts.iter().filter(is_replaced).map(|it| (it.submitted_ms, self.units(it, needed))).collect()
     }
 
-    /// Returns the attempts that can count. If there are several, their results decide.
+    /// Returns the attempts that could count for the grade. If there are several, `counted` picks the best result.
     fn candidates(&self) -> Vec<&Attempt> {
         let with_results = || self.attempts.iter().filter(|attempt| attempt.result.is_some());
         // If a quiz score is frozen, the attempt that earned it must remain the attempt that counts.
@@ -335,8 +343,9 @@ impl Work {
 
     /// Returns the latest attempt that is on time, or the latest attempt if all are late.
     ///
-    /// An extension must not bring back an attempt that the student had replaced. An attempt is therefore first
-    /// selected by the due dates on the receipts. The current due date can only move that selection to a later attempt.
+    /// Extending the due date must not make an old attempt count again after the student has superseded it. We
+    /// therefore first select an attempt using the due dates that applied at submission. The current due date can only
+    /// move that selection to a later attempt.
     fn latest_on_time(&self) -> Option<&Attempt> {
         let mut attempts: Vec<&Attempt> = self.attempts.iter().collect();
         attempts.sort_by_key(|attempt| (attempt.submitted_ms, attempt.number));
@@ -381,7 +390,8 @@ impl Work {
         }
     }
 
-    /// Returns the score that takes precedence.
+    /// Returns the score before deductions. If there are several, a grader's score wins, followed by a test or quiz
+    /// result, any other recorded score, and the automatic points for submitting or for missing work.
     fn raw_score(&self, counted: Option<&Attempt>) -> Option<Given> {
         let by_person = self.given.filter(|given| given.source == Source::Person);
         let Some(counted) = counted else {

@@ -1,4 +1,5 @@
-//! Says what a late submission would cost, before it is made. The server refuses work by the same calculation.
+//! Calculates in advance what a late submission would cost. The server uses the same calculation to decide whether to
+//! refuse the submission.
 
 use lectern_proto::v1::LatePayer;
 
@@ -9,20 +10,22 @@ use crate::late_rule::Rule;
 pub struct Quote {
     /// The cost for each student, in the same order as the `payers` passed to `quote`.
     pub shares: Vec<Share>,
-    /// True if the work needs the staff's consent, because a student has too few allowance units, such as late days.
+    /// True if the submission is refused unless staff permit it, because a student has too few allowance units, such as
+    /// late days.
     pub refused: bool,
 }
 
 /// The cost of a late submission for one student.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Share {
-    /// The units that the student spends.
+    /// The number of allowance units, such as late days, that the student spends.
     pub units: u32,
     /// The deduction if the work earns full marks. This is an upper bound for the deduction from any lower score.
     pub deducted: i64,
 }
 
-/// Returns the units that a team can spend, if the rule makes all members pay.
+/// If every team member must spend allowance units (such as late days), returns the smallest balance among the members.
+/// Returns `None` for other rules, and for a single student.
 fn team_units(rule: &Rule, payers: &[LatePayer]) -> Option<u32> {
     let fewest = payers.iter().map(|payer| payer.units.unwrap_or(0)).min();
     fewest.filter(|_| rule.settings.all_members_pay && payers.len() > 1)

@@ -21,7 +21,8 @@ pub const LATE_DAYS: &str = "late-days";
 /// An hour in seconds.
 pub const HOUR_SECONDS: u32 = 3_600;
 
-/// Returns the rule for an assignment: its own, else its group's, else the course's.
+/// Returns the late rule for an assignment. The assignment's own rule overrides its group's rule, which overrides the
+/// course's rule.
 pub fn resolve(
     policy: &GradingPolicy,
     group: Option<&AssignmentGroupSettings>,
@@ -38,7 +39,7 @@ pub fn of_course(policy: &GradingPolicy) -> LateRule {
     policy.late_rule.clone().unwrap_or_else(simple)
 }
 
-/// Converts a simple late policy to steps.
+/// Converts a simple late policy, such as 10 % a day, to the equivalent deduction steps of a `LateRule`.
 pub fn steps_of(late: Option<LatePolicy>) -> Vec<LateStep> {
     let late = late.unwrap_or_default();
     let every_seconds = match late.interval() {
@@ -49,7 +50,8 @@ pub fn steps_of(late: Option<LatePolicy>) -> Vec<LateStep> {
     vec![LateStep { deduct: late.deduct, every_seconds, floor: late.floor, ..LateStep::default() }]
 }
 
-/// Converts steps to a simple late policy. Returns `None` if there are no steps, or the policy can't express them.
+/// Converts a late rule's deduction steps to a simple policy, such as 10 % a day. Returns `None` if there are no steps,
+/// or if a `LatePolicy` can't express them.
 pub fn simple_policy(steps: &[LateStep]) -> Option<LatePolicy> {
     let step = steps.first()?;
     let interval = if step.every_seconds == HOUR_SECONDS { LateInterval::Hour } else { LateInterval::Day };
@@ -57,7 +59,8 @@ pub fn simple_policy(steps: &[LateStep]) -> Option<LatePolicy> {
     (steps_of(Some(late)) == steps).then_some(late)
 }
 
-/// Returns the units that every student has in an allowance, or `None` if the course has no such allowance.
+/// Returns how many units, such as late days, the allowance `name` gives each student. Returns `None` if the course has
+/// no such allowance.
 pub fn allowance_units(policy: &GradingPolicy, name: &str) -> Option<u32> {
     if name == LATE_DAYS {
         return Some(policy.late_days);
@@ -65,7 +68,7 @@ pub fn allowance_units(policy: &GradingPolicy, name: &str) -> Option<u32> {
     policy.allowances.iter().find(|allowance| allowance.name == name).map(|allowance| allowance.units)
 }
 
-/// A late rule with the calendar that it counts days in.
+/// A late rule, together with the course calendar that is needed to count days.
 #[derive(Clone, Debug, Default)]
 pub struct Rule {
     /// The rule, as [`resolve`] returns it.
@@ -79,13 +82,13 @@ pub struct Rule {
 pub struct Price {
     /// The points to deduct. Never more than the score.
     pub deducted: i64,
-    /// The lateness that the allowance hasn't paid for.
+    /// The lateness that remains after spending allowance units, such as late days.
     pub unpaid_ms: i64,
-    /// The step of the rule that applies, or `None` if the work isn't late enough for any step.
+    /// The late rule's deduction step that applies, or `None` if the work isn't late enough for any step.
     pub step: Option<LateStep>,
-    /// How many times the step's `deduct` was taken.
+    /// How many times `step.deduct` was applied, such as 3 for a daily deduction on work that is three days late.
     pub intervals: u32,
-    /// The limit that decided the deduction, if any.
+    /// The maximum deduction, score floor or score cap that determined the amount, if any.
     pub limit: Option<Limit>,
 }
 
@@ -94,9 +97,9 @@ pub struct Price {
 pub enum Limit {
     /// The deduction reached its maximum.
     Maximum,
-    /// The score reached the floor.
+    /// The deduction stopped at `LateStep::floor`, the lowest score that it may leave.
     Floor,
-    /// The score was lowered to the cap.
+    /// The score was lowered to `LateStep::cap`, the highest score that work this late can get.
     Cap,
 }
 
@@ -115,7 +118,7 @@ impl Rule {
         }
     }
 
-    /// Returns when the rule closes an assignment with this due date, or `None` if it stays open.
+    /// Returns the time at which an assignment due at `due_ms` stops accepting late work, or `None` if it never does.
     pub fn closes_at_ms(&self, due_ms: i64) -> Option<i64> {
         let seconds = self.settings.closes_after_seconds?;
         Some(if self.settings.closes_in_working_days {
@@ -125,7 +128,7 @@ impl Rule {
         })
     }
 
-    /// Returns the name of the allowance that pays for lateness.
+    /// Returns the name of the allowance that students can spend to offset lateness, such as `late-days`.
     pub fn allowance(&self) -> Option<&str> {
         Some(self.settings.allowance.as_str()).filter(|name| !name.is_empty())
     }
@@ -140,7 +143,8 @@ impl Rule {
         let free_ms = if *refuse_unpaid || *paid_is_on_time {
             Some(0)
         } else {
-            // No units are needed for the time before the first step that would lower a perfect score.
+            // Lateness is free until the first deduction step that would lower a perfect score. Don't spend allowance
+            // units on that free period.
             let costs = |step: &&LateStep| deduction(step, possible, possible, 1).0 > 0;
             steps.iter().find(costs).map(begins_ms)
         };
@@ -148,8 +152,9 @@ impl Rule {
         if *max_units == 0 { wanted } else { wanted.min(*max_units) }
     }
 
-    /// Returns how many of the `available` units the work spends. Returns 0 if they wouldn't reduce the deduction from
-    /// a perfect score. For example, covering only part of the lateness doesn't reduce a flat deduction.
+    /// Returns how many of the `available` allowance units, such as late days, the work spends. Returns 0 if they
+    /// wouldn't reduce the deduction from a perfect score. For example, covering only part of the lateness doesn't
+    /// reduce a flat deduction.
     pub fn units_spent(&self, late_ms: i64, possible: i64, available: u32) -> u32 {
         let units = self.units_wanted(late_ms, possible).min(available);
         let deducted = |units| self.price(possible, possible, late_ms, units).deducted;
@@ -162,17 +167,19 @@ impl Rule {
         late_ms.saturating_sub(i64::from(units).saturating_mul(self.unit_ms())).max(0)
     }
 
-    /// Returns true if the work counts as on time in calculated columns.
+    /// Returns true if the formula function `on_time` treats the work as on time, after spending `units` on it.
     pub fn is_on_time(&self, late_ms: i64, units: u32) -> bool {
         late_ms <= 0 || (self.settings.paid_is_on_time && self.unpaid_ms(late_ms, units) == 0)
     }
 
-    /// Returns true if the work needs the staff's consent, because `units` don't pay for all of its lateness.
+    /// Returns true if the rule refuses the work, because the allowance `units` (such as late days) don't cover all of
+    /// its lateness. The student then needs permission from staff.
     pub fn refuses(&self, late_ms: i64, units: u32) -> bool {
         self.settings.refuse_unpaid && self.unpaid_ms(late_ms, units) > 0
     }
 
-    /// Calculates the deduction from the score `entered`, after `units` have paid for part of the lateness.
+    /// Calculates the deduction from the score `entered`. The allowance `units`, such as late days, are subtracted from
+    /// the lateness first.
     pub fn price(&self, entered: i64, possible: i64, late_ms: i64, units: u32) -> Price {
         let unpaid_ms = self.unpaid_ms(late_ms, units);
         let Some(step) = self.settings.steps.iter().rev().find(|step| unpaid_ms > begins_ms(step)) else {
@@ -191,7 +198,7 @@ impl Rule {
     }
 }
 
-/// Converts lateness to days. A started day counts in full.
+/// Converts lateness to days, rounding up.
 pub fn days_late(late_ms: i64) -> u32 {
     started_intervals(late_ms, DAY_MS)
 }
@@ -200,7 +207,8 @@ fn begins_ms(step: &LateStep) -> i64 {
     i64::from(step.after_seconds) * 1000
 }
 
-/// Returns the points that a step deducts after `intervals`, rounded half up, and the limit that it reached.
+/// Returns the points that `step` deducts for `intervals` periods of lateness (such as days), rounded half up. Also
+/// returns the maximum, floor or cap that determined the amount, if any.
 fn deduction(step: &LateStep, entered: i64, possible: i64, intervals: u32) -> (i64, Option<Limit>) {
     let mut limit = None;
     let mut amount = i128::from(step.base) + i128::from(step.deduct) * i128::from(intervals);
@@ -239,13 +247,13 @@ mod tests {
         steps_of(Some(DAILY))[0]
     }
 
-    /// Returns what remains of a score out of 100.
+    /// Returns the score after the late deduction, for work that earned `entered` out of 100 and is `hours` late.
     fn score(rule: &Rule, entered: i64, hours: i64, units: u32) -> i64 {
         entered - rule.price(entered * POINT, 100 * POINT, hours * HOUR_MS, units).deducted / POINT
     }
 
     #[test]
-    fn most_specific_rule_wins() {
+    fn most_specific_late_rule_wins() {
         let policy = GradingPolicy { late: Some(DAILY), ..GradingPolicy::default() };
         let capped = |max_units| Some(LateRule { max_units, ..LateRule::default() });
         let group = AssignmentGroupSettings { late_rule: capped(1), ..AssignmentGroupSettings::default() };
@@ -256,20 +264,20 @@ mod tests {
     }
 
     #[test]
-    fn simple_policy_round_trips() {
+    fn simple_late_policy_converts_to_steps_and_back() {
         assert_eq!(simple_policy(&[daily()]), Some(DAILY));
         assert_eq!(simple_policy(&[LateStep { maximum: 1, ..daily() }]), None);
     }
 
     #[test]
-    fn second_day_begins_after_24_hours() {
+    fn second_late_day_begins_after_24_hours() {
         let rule = rule(&[daily()]);
         assert_eq!(days_late(rule.late_ms(0, DAY_MS)), 1);
         assert_eq!(days_late(rule.late_ms(0, DAY_MS + HOUR_MS / 2)), 2);
     }
 
     #[test]
-    fn last_step_reached_sets_deduction() {
+    fn only_latest_applicable_deduction_step_is_used() {
         let capped = |days, cap| LateStep { after_seconds: days * DAY_SECONDS, cap: Some(cap), ..LateStep::default() };
         let first = LateStep { deduct: 1_000, floor: 4_000, ..LateStep::default() };
         let rule = rule(&[first, capped(2, 4_000), capped(5, 100)]);
@@ -278,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn deduction_follows_basis_and_maximum() {
+    fn deduction_uses_configured_basis_and_stops_at_maximum() {
         let of = |basis: DeductionBasis, deduct| rule(&[LateStep { basis: basis.into(), deduct, ..daily() }]);
         assert_eq!(score(&of(DeductionBasis::Earned, 1_000), 50, 30, 0), 40);
         assert_eq!(score(&of(DeductionBasis::Points, 300), 50, 30, 0), 44);
@@ -287,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn intervals_count_from_start_of_step() {
+    fn each_deduction_step_counts_days_from_its_start() {
         let steeper = LateStep { after_seconds: 2 * DAY_SECONDS, base: 2_000, deduct: 2_500, ..daily() };
         let rule = rule(&[daily(), steeper]);
         assert_eq!([48, 49, 73].map(|hours| score(&rule, 100, hours, 0)), [80, 55, 30]);
@@ -295,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn spends_units_only_if_student_benefits() {
+    fn late_days_are_spent_only_if_student_benefits() {
         let wanted = |rule: &Rule, possible| rule.units_wanted(3 * DAY_MS, possible * POINT);
         assert_eq!([100, 0].map(|possible| wanted(&rule(&[daily()]), possible)), [3, 0]);
         assert_eq!(wanted(&rule(&[LateStep { after_seconds: DAY_SECONDS, ..daily() }]), 100), 2);
@@ -307,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_units_that_cannot_reduce_deduction() {
+    fn late_days_stay_unspent_unless_they_reduce_deduction() {
         let spent = |step, available| rule(&[step]).units_spent(3 * DAY_MS, 100 * POINT, available);
         let flat = LateStep { every_seconds: 0, ..daily() };
         assert_eq!([spent(daily(), 2), spent(flat, 2), spent(flat, 3)], [2, 0, 3]);

@@ -1,6 +1,7 @@
-//! The text form of late rules. Options, forms, archives and the audit trail all use it.
+//! Parses and formats late rules as text, for command-line options, forms, course archives and the audit trail.
 //!
-//! A rule is a list of named [`OPTIONS`]. Its steps look like `deduct=10,every=1d,floor=40; after=2d,cap=40`.
+//! A rule is written as a list of named [`OPTIONS`]. The option `steps` lists the deductions, as in
+//! `deduct=10,every=1d,floor=40; after=2d,cap=40`.
 
 use jiff::civil::Date;
 use lectern_proto::v1::{DeductionBasis, ExtensionRule, LateRule, LateStep};
@@ -57,7 +58,7 @@ pub fn options(rule: &LateRule) -> Vec<(&'static str, String)> {
     OPTIONS.into_iter().zip(values).collect()
 }
 
-/// Returns the options that differ from those of an empty rule.
+/// Returns the name and value of each option that differs from its default.
 pub fn changed_options(rule: &LateRule) -> Vec<(&'static str, String)> {
     let defaults = options(&LateRule::default());
     options(rule).into_iter().filter(|option| !defaults.contains(option)).collect()
@@ -99,7 +100,8 @@ pub fn set_option(rule: &mut LateRule, name: &str, value: &str) -> Result<(), St
     Ok(())
 }
 
-/// Parses a closing time. Also returns whether it is given in working days.
+/// Parses how long after the due date an assignment closes, such as `2d`, `5wd` or `never`. Returns the seconds, and
+/// whether they were given as working days (`wd`).
 fn parse_closes(text: &str) -> Result<(Option<u32>, bool), String> {
     match text.strip_suffix("wd") {
         _ if matches!(text, "" | "none" | "never") => Ok((None, false)),
@@ -111,7 +113,7 @@ fn parse_closes(text: &str) -> Result<(Option<u32>, bool), String> {
     }
 }
 
-/// Parses steps that are separated by semicolons, and sorts them.
+/// Parses deduction steps that are separated by semicolons, and sorts them by when they begin.
 fn parse_steps(text: &str) -> Result<Vec<LateStep>, String> {
     let steps = text.split(';').filter(|step| !step.trim().is_empty()).map(parse_step);
     let mut steps = steps.collect::<Result<Vec<_>, _>>()?;
@@ -150,7 +152,7 @@ fn parse_step(text: &str) -> Result<LateStep, String> {
     Ok(step)
 }
 
-/// Formats a step in the syntax of the option `steps`.
+/// Formats one deduction step of a late rule, as in `deduct=10,every=1d`.
 pub fn format_step(step: &LateStep) -> String {
     let number = |hundredths: u32| points::format(i64::from(hundredths) * (POINT / 100));
     let parts = [
@@ -172,7 +174,7 @@ fn parse_hundredths(text: &str) -> Result<u32, String> {
     number.ok_or_else(|| format!("`{text}` is not a number with at most two decimals, such as 10 or 0.25"))
 }
 
-/// Parses a duration in seconds, such as `36h`, `1d12h`, `2 days` or `a week more`.
+/// Parses a duration, such as `36h`, `1d12h`, `2 days` or `a week more`, and returns it in seconds.
 pub fn parse_duration(text: &str) -> Result<u32, String> {
     let problem = || format!("`{text}` is not a length of time; write 30m, 12h, 2d or 1w");
     let lower = text.trim().to_lowercase();
@@ -189,7 +191,7 @@ pub fn parse_duration(text: &str) -> Result<u32, String> {
         let (number, tail) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
         let tail = tail.trim_start();
         let (unit, tail) = tail.split_at(tail.find(|c: char| !c.is_ascii_alphabetic()).unwrap_or(tail.len()));
-        // A unit that is spelled out can stand alone, as in `every=day`.
+        // A spelled-out unit needs no number: `day` means `1d`.
         let is_alone = number.is_empty() && total == 0 && unit.len() > 2 && !unit.ends_with('s');
         let number: u32 = if is_alone { 1 } else { number.parse().map_err(|_| problem())? };
         let unit_seconds = match unit {
@@ -234,7 +236,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parses_durations() {
+    fn durations_parse_with_short_or_long_units() {
         let hours = |text| parse_duration(text).map(|seconds| seconds / HOUR_SECONDS);
         for (text, expected) in [("a week more", 168), ("+7d", 168), ("1d12h", 36), ("2 days", 48), ("day", 24)] {
             assert_eq!(hours(text), Ok(expected), "{text}");
@@ -245,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn options_round_trip() {
+    fn late_rule_options_round_trip_through_text() {
         let values = [
             "deduct=10,floor=40; after=2d,base=20,deduct=0.25,every=1h,of=earned,max=50; after=5d,cap=0",
             "5wd",
@@ -275,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_name_the_cause() {
+    fn invalid_deduction_step_gets_specific_error() {
         for (steps, cause) in [
             ("10", "`10` has no value"),
             ("deduct=ten", "`ten` is not a number"),

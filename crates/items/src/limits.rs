@@ -1,8 +1,8 @@
-//! Limits on question files.
+//! Size limits for importing files of quiz questions.
 //!
-//! A small file can expand to a lot of text. Each question gets a copy of its category and of the preceding passage. If
-//! a question is split, each part also gets a copy of the original question. The limits therefore apply both to each
-//! question and to the total of all questions in a file.
+//! A small file can expand to a lot of text on import. Each question gets a copy of its category name, and of any
+//! reading passage before it. If a question is split into parts, each part also gets a copy of the original question.
+//! The limits therefore apply both to each question and to the total of all questions in a file.
 
 use lectern_proto::v1::ItemContent;
 
@@ -10,7 +10,7 @@ use crate::Problem;
 use crate::html::without_base64;
 use crate::xml::Element;
 
-/// The maximum number of questions in a file, including those that are left out.
+/// The maximum number of questions in a file, including those that the import skips.
 pub(crate) const MAX_QUESTIONS: usize = 50_000;
 /// The maximum number of XML elements in a file or an archive.
 pub(crate) const MAX_ELEMENTS: usize = 2_000_000;
@@ -42,7 +42,7 @@ impl Budget {
         self.questions += 1;
     }
 
-    /// Counts a question that is left out.
+    /// Counts a question that the import skips.
     pub(crate) fn add_skipped(&mut self) {
         self.questions += 1;
     }
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn copied_text_is_counted_toward_size_limit() {
+    fn category_copied_into_questions_counts_toward_size_limit() {
         let file = format!("$CATEGORY: {}\n\n{}", "c".repeat(100_000), "a {T}\n\n".repeat(1_000));
         assert!(refusal(&file).contains("more than 64 MiB"));
     }

@@ -1,6 +1,7 @@
 //! Finds LaTeX formulas in a text.
 //!
-//! The rule for single dollar signs is Pandoc's (`tex_math_dollars`), tightened so that shell variables stay text.
+//! Formulas between single dollar signs are recognised as in Pandoc's `tex_math_dollars` extension, but more strictly,
+//! so that shell variables such as `$HOME/$USER` aren't mistaken for formulas.
 
 use std::ops::Range;
 
@@ -10,16 +11,17 @@ const ENVIRONMENTS: [&str; 4] = ["align", "eqnarray", "equation", "gather"];
 /// A formula in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Formula {
-    /// The bytes of the formula, with its delimiters.
+    /// The byte range of the formula, including its delimiters.
     pub range: Range<usize>,
-    /// The bytes of its LaTeX source.
+    /// The byte range of the LaTeX source inside the delimiters.
     pub body: Range<usize>,
-    /// True if the formula stands on lines of its own.
+    /// True for display math such as `$$…$$`, which is shown on its own lines. False for inline math.
     pub display: bool,
 }
 
-/// Finds the formulas between `$`, `$$`, `\(` and `\[`, and environments such as `align`. No formula starts or ends in
-/// one of the ranges of `code`, which must be sorted and must not overlap.
+/// Finds the formulas delimited by `$`, `$$`, `\(` or `\[`, and environments such as `align`. `code` holds the byte
+/// ranges of the source code in `text`, which must be sorted and must not overlap. No formula starts in those ranges,
+/// and no inline formula ends in them.
 pub fn find(text: &str, code: &[Range<usize>]) -> Vec<Formula> {
     let is_code =
         |at: usize| code.get(code.partition_point(|range| range.end <= at)).is_some_and(|range| range.start <= at);
@@ -75,7 +77,8 @@ fn formula_at(text: &str, start: usize) -> Option<Formula> {
     }
 }
 
-/// Returns the offset of `close`. Gives up at a blank line and at the next `open`, which keeps [`find`] linear.
+/// Returns the offset of the delimiter `close`. Gives up at a blank line or at the next `open`, so that [`find`] runs
+/// in linear time.
 fn closing(text: &str, open: &str, close: &str) -> Option<usize> {
     let mut chars = text.char_indices();
     while let Some((at, c)) = chars.next() {
@@ -148,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn prices_and_variables_are_text() {
+    fn prices_and_shell_variables_are_not_formulas() {
         for text in [
             "$5 and $10",
             "$5-$10",
@@ -167,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn skips_code() {
+    fn formulas_in_code_spans_are_ignored() {
         let formulas = find("`$a$` $b$ `c`", &[0..5, 10..13]);
         assert_eq!(formulas, [Formula { range: 6..9, body: 7..8, display: false }]);
     }

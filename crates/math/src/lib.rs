@@ -1,7 +1,8 @@
 //! Writes mathematics as one line of Unicode text, without changing its meaning.
 //!
-//! [`linear`] writes the parts of a formula on one line, and adds the parentheses that the layout implied. The PDF
-//! extractor calls it directly. [`find`] finds LaTeX formulas in a text, and [`latex_to_unicode`] converts them.
+//! [`linear`] writes the parts of a formula on one line, and adds parentheses where the two-dimensional layout showed
+//! the grouping, as in `(a + b)/2`. The PDF extractor calls it directly. [`find`] finds LaTeX formulas in a text, and
+//! [`latex_to_unicode`] converts them.
 //!
 //! ```
 //! assert_eq!(lectern_math::latex_to_unicode(r"\frac{n(n+1)}{2} \le 2^n").unwrap(), "n(n + 1)/2 ≤ 2ⁿ");

@@ -10,7 +10,7 @@ const SEPARATORS: &str = "=≠<>≤≥≈≡∼∈∉→⇒⇔↦+-−±∓,;:.?
 const FUNCTION_NAMES: &str = "arccos arcsin arctan arg cos cosh cot coth csc deg det dim exp gcd hom inf ker lg lim \
                               liminf limsup ln log max min mod Pr sec sin sinh sup tan tanh";
 
-/// A part of a formula. Nested parts are already written as text.
+/// A part of a formula. Its contents, such as a fraction's numerator, have already been converted to text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Part {
     /// Characters on the baseline.
@@ -24,7 +24,7 @@ pub enum Part {
     },
     /// A numerator and a denominator.
     Fraction(String, String),
-    /// A root's index, which is empty for a square root, and its radicand.
+    /// A root's degree (3 for a cube root, empty for a square root), and the expression under the root sign.
     Root(String, String),
 }
 
@@ -70,8 +70,8 @@ pub fn accented(base: &str, accent: char) -> String {
     format!("{name}({base})")
 }
 
-/// Returns a short approximation of how `parts` begin, for deciding on spaces and parentheses before them. Subscripts
-/// and superscripts appear as `^`, and fractions and roots as `1`.
+/// Returns roughly the first few characters that `parts` will produce, so that the preceding part can decide whether it
+/// needs a space or parentheses. `^` stands in for a subscript or superscript, and `1` for a fraction or root.
 fn following_text(parts: &[Part]) -> String {
     const MAX_CHARS: usize = 8;
     let text = parts.iter().take(MAX_CHARS).map(|part| match part {
@@ -205,14 +205,15 @@ fn is_product(text: &str) -> bool {
 /// Returns true if `text` needs no parentheses as a denominator.
 fn is_factor(text: &str) -> bool {
     let Some(mut outer) = outer_chars(text.strip_prefix(['∂', '√']).unwrap_or(text)) else { return false };
-    // A superscript or subscript can only end a single factor. In the middle, it separates two factors, as in 2²3.
+    // Ignore trailing superscripts, subscripts and accents, since 2² is still one factor. Don't ignore them in the
+    // middle, since 2²3 is two factors.
     while outer.last().is_some_and(|c| is_mark(*c)) {
         outer.pop();
     }
     outer.len() == 1 || (!outer.is_empty() && outer.iter().all(|c| c.is_ascii_digit() || *c == '.'))
 }
 
-/// Returns true for a script or an accent, which belongs to the character before it.
+/// Returns true for a subscript, superscript or accent, all of which attach to the preceding character.
 fn is_mark(c: char) -> bool {
     !c.is_ascii() && (SUPERSCRIPTS.1.contains(c) || SUBSCRIPTS.1.contains(c) || is_combining(c))
 }
@@ -226,7 +227,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn script_tables_map_every_character() {
+    fn superscript_and_subscript_tables_map_every_character() {
         for (normal, small) in [SUPERSCRIPTS, SUBSCRIPTS] {
             assert_eq!(normal.chars().count(), small.chars().count());
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::{System, process};
 
-/// Returns the time since a fixed moment. If [`boot_id`] returns an id, that moment is the boot.
+/// Returns the time since a fixed starting point. On systems that have a [`boot_id`], this is the time since boot.
 #[cfg(unix)]
 pub fn steady() -> Duration {
     use rustix::time::{ClockId, clock_gettime};

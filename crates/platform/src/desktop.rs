@@ -22,7 +22,7 @@ pub fn default_editor(system: System, search_path: &OsStr) -> &'static str {
 pub enum Opener {
     /// A command, which may include arguments.
     Command(String),
-    /// The application that Windows has registered for the target.
+    /// The application that Windows associates with the file type or URL.
     WindowsShell,
 }
 
@@ -69,7 +69,7 @@ impl Opener {
         };
         let search_path = std::env::var_os("PATH").unwrap_or_default();
         let mut command = tokio::process::Command::from(shell::command(System::CURRENT, setting, &search_path));
-        // In its own process group, the application survives Ctrl-C in this terminal.
+        // Start the application in its own process group, so that Ctrl-C in this terminal doesn't kill it.
         #[cfg(unix)]
         command.process_group(0);
         #[cfg(windows)]
@@ -124,7 +124,7 @@ pub fn host_name() -> Option<&'static str> {
     static NAME: LazyLock<Option<String>> = LazyLock::new(|| {
         let name = match System::CURRENT {
             System::Linux => std::fs::read_to_string("/etc/hostname").ok(),
-            // Don't use the host name on macOS, since it can change from one network to the next.
+            // Use `LocalHostName` on macOS, since the regular host name can change from one network to the next.
             System::MacOs => process::output_of("/usr/sbin/scutil", &["--get", "LocalHostName"]),
             System::Windows => variable("COMPUTERNAME"),
         };
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn prefers_nano_or_edit_if_installed() {
+    fn default_editor_is_nano_or_edit_if_installed() {
         let bin = tempfile::tempdir().unwrap();
         let editors = || System::ALL.map(|system| default_editor(system, bin.path().as_os_str()));
         assert_eq!(editors(), ["vi", "vi", "notepad"]);
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn chooses_browser() {
+    fn browser_choice_depends_on_os_and_environment() {
         let command = |text: &str| Some(Opener::Command(text.into()));
         let browsers = |name, value| System::ALL.map(|system| Opener::browser(system, only(name, value)));
         assert_eq!(browsers("TERM", "xterm"), [None, command("open"), Some(Opener::WindowsShell)]);

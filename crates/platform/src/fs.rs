@@ -1,6 +1,7 @@
-//! Permissions, links and renames.
+//! Portable file operations: permissions, symlinks and renames.
 //!
-//! Windows has no modes. A new file inherits the rights of its folder, and the user's profile is private by default.
+//! Unix permission modes are ignored on Windows. There, a new file inherits the permissions of its folder, and the
+//! user's profile folder is private by default.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read as _};
@@ -44,7 +45,7 @@ pub fn mode(metadata: &fs::Metadata) -> Option<u32> {
     None
 }
 
-/// Replaces a file's Unix permissions with the result of `change`, if that differs. Does nothing on Windows.
+/// Passes a file's Unix permissions to `change`, and sets the result if it is different. Does nothing on Windows.
 #[cfg_attr(windows, allow(unused_variables))]
 pub fn change_mode(path: &Path, change: impl FnOnce(u32) -> u32) -> io::Result<()> {
     #[cfg(unix)]
@@ -73,7 +74,8 @@ pub fn sync_dir(path: &Path) -> io::Result<()> {
     if System::CURRENT.is_unix() { File::open(path)?.sync_all() } else { Ok(()) }
 }
 
-/// Renames a file or directory. On Windows, retries for a second, because virus scanners briefly open new files.
+/// Renames a file or directory. On Windows, retries for a second, because renaming fails while a virus scanner has the
+/// file open.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     for _ in 1..RENAME_TRIES {
         match fs::rename(from, to) {
@@ -102,7 +104,8 @@ pub fn home_dir() -> PathBuf {
 /// Makes the running program available as `path`. On Windows, `.exe` is added.
 pub fn link_current_program(path: &Path) -> io::Result<()> {
     let program = canonicalize(&std::env::current_exe()?)?;
-    // A symlink works even in a directory that is mounted `noexec`. Windows needs a privilege to create one.
+    // On Unix, use a symlink, which works even in a directory that is mounted `noexec`. On Windows, copy the program,
+    // because creating a symlink needs a special privilege.
     #[cfg(unix)]
     return std::os::unix::fs::symlink(program, path);
     #[cfg(windows)]

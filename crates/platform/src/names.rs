@@ -1,4 +1,4 @@
-//! The file names that each system accepts.
+//! Checks which file names each operating system accepts.
 //!
 //! The rules for Windows are from "Naming Files, Paths, and Namespaces" in Microsoft's Win32 documentation.
 
@@ -29,7 +29,7 @@ pub fn is_reserved_char(c: char) -> bool {
     matches!(c, '<' | '>' | ':' | '"' | '/' | '\\' | '|' | '?' | '*')
 }
 
-/// Returns true if Windows opens a device for this name. The extension makes no difference.
+/// Returns true if Windows reserves this name for a device, such as `NUL` or `aux.txt`. The extension is ignored.
 pub fn is_device(name: &str) -> bool {
     let stem = name.split('.').next().unwrap_or_default().trim_end().to_lowercase();
     let port = stem.strip_prefix("com").or_else(|| stem.strip_prefix("lpt"));
@@ -43,7 +43,8 @@ pub fn avoid_device(system: System, name: String) -> String {
     if !system.is_unix() && is_device(&name) { format!("_{name}") } else { name }
 }
 
-/// Returns a key that is equal for two paths if the default file system of `system` may treat them as one.
+/// Normalises a path for comparison. Two paths get the same key if they may name the same file on the default file
+/// system of `system`, such as `Main.java` and `main.java` on Windows.
 pub fn comparison_key(system: System, path: &str) -> String {
     // Converting through both cases also folds letters such as `ß` and `ς`, which `to_lowercase` alone leaves
     // unchanged.
@@ -55,8 +56,8 @@ pub fn comparison_key(system: System, path: &str) -> String {
     }
 }
 
-/// Returns true if some file system treats `name` as the folder `.{stem}`, such as `.git`. `stem` must be short and in
-/// ASCII.
+/// Returns true if any file system treats `name` as the folder `.{stem}`. For example, `.GIT` and `GIT~1` are aliases
+/// of `.git`. `stem` must be short and in ASCII.
 pub fn is_alias_of_dot_folder(name: &str, stem: &str) -> bool {
     let name = comparison_key(System::MacOs, name.trim_end_matches([' ', '.']));
     let stem = stem.to_ascii_uppercase();
@@ -88,13 +89,13 @@ mod tests {
     }
 
     #[test]
-    fn device_names_get_a_prefix() {
+    fn windows_device_names_get_underscore_prefix() {
         assert_eq!(avoid_device(System::Windows, "aux.json".into()), "_aux.json");
         assert_eq!(avoid_device(System::Linux, "aux.json".into()), "aux.json");
     }
 
     #[test]
-    fn path_comparison_depends_on_system() {
+    fn path_comparison_depends_on_operating_system() {
         let is_same = |a, b| System::ALL.map(|system| comparison_key(system, a) == comparison_key(system, b));
         assert_eq!(is_same("Main.java", "main.java"), [false, true, true]);
         assert_eq!(is_same("\u{fc}", "u\u{308}"), [false, true, false]);

@@ -1,4 +1,4 @@
-//! Lists the steps from a student's work to its score. Programs turn them into sentences.
+//! Explains how a score was calculated, as a list of steps that the client programs turn into sentences.
 
 use lectern_proto::v1::{CountsBecause, DeductionLimit, ScoreStep, ScoreStepKind};
 
@@ -7,7 +7,7 @@ use crate::late_rule::{self, Limit};
 
 /// Explains the score of `outcome`. Returns no steps if there is no score.
 ///
-/// If the work is frozen, `unfrozen` is the score that it would have otherwise.
+/// If the score is frozen (exempt from recalculation), `unfrozen` is the score that recalculating would give.
 pub fn explain(work: &Work, outcome: &Outcome, unfrozen: Option<Score>) -> Vec<ScoreStep> {
     let Some(score) = outcome.score else { return Vec::new() };
     let mut steps = Vec::new();

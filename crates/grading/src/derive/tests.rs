@@ -28,7 +28,7 @@ fn outcome(work: &Work, late_days: u32) -> Outcome {
     derive(std::slice::from_ref(work), &[(LATE_DAYS.into(), late_days)].into())[0]
 }
 
-/// Returns the points and the late days of each work.
+/// Returns the points earned and the late days spent on each assignment, for a student who has `late_days` in all.
 fn results(works: &[Work], late_days: u32) -> Vec<(i64, u32)> {
     let outcomes = derive(works, &[(LATE_DAYS.into(), late_days)].into());
     outcomes.iter().map(|outcome| (outcome.score.unwrap().points() / POINT, outcome.units)).collect()
@@ -41,8 +41,8 @@ fn spends_late_days_in_submission_order() {
 
 #[test]
 fn resubmission_keeps_its_late_days() {
-    // The first assignment keeps the late day of its first attempt. Its resubmission can only add the days that the
-    // second assignment didn't use.
+    // The first assignment is submitted on day 1 and again on day 3, and the second assignment on day 2. The first
+    // keeps the late day that it spent on day 1, but gets more only if the second leaves some over.
     assert_eq!(results(&[work(&[1, 3]), work(&[2])], 2), [(90, 1), (80, 1)]);
     assert_eq!(results(&[work(&[1, 3]), work(&[2])], 4), [(90, 2), (90, 2)]);
 }
@@ -62,7 +62,7 @@ fn frozen_score_keeps_its_late_days() {
 }
 
 #[test]
-fn later_due_date_applies() {
+fn moving_due_date_never_increases_late_deduction() {
     for (due_ms, points) in [(Some(-DAY_MS), 70), (Some(DAY_MS), 80), (Some(2 * DAY_MS), 90), (None, 90)] {
         let mut work = work(&[2]);
         work.attempts[0].due_ms = due_ms;
@@ -123,7 +123,7 @@ fn rescaled_score_is_not_a_decrease() {
 }
 
 #[test]
-fn finds_score_before_deduction() {
+fn entered_score_can_be_recovered_from_deducted_score() {
     let work = work(&[2]);
     let score = outcome(&work, 0).score.unwrap();
     let entered = [0, 85, 190].map(|points| work.entered_for(&score, points * POINT, 200 * POINT));
@@ -131,7 +131,7 @@ fn finds_score_before_deduction() {
 }
 
 #[test]
-fn explains_late_work() {
+fn explanation_lists_late_days_and_deduction() {
     use ScoreStepKind::{Deducted, Given, Late, Result, Spent};
     let work = work(&[2]);
     let steps = explain(&work, &outcome(&work, 1), None);

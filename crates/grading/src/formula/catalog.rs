@@ -20,8 +20,8 @@ pub(crate) struct Catalog {
 pub(crate) struct Assignment {
     pub slug: String,
     pub possible: i64,
-    /// Pairs assignments across groups: a formula that combines two groups matches assignments with equal keys. Unique
-    /// within a group.
+    /// Identifies matching assignments in different groups. For example, `hw1` and `redo1` have the same key, so
+    /// `max(hw, redo)` compares them. Unique within a group.
     pub key: String,
 }
 
@@ -56,7 +56,7 @@ impl Catalog {
         catalog
     }
 
-    /// Sets the assignments' keys. Only formulas need them.
+    /// Computes each assignment's `key`, which pairs `hw1` with `redo1`. Courses without formulas can skip this.
     pub fn set_keys(&mut self) {
         if std::mem::replace(&mut self.has_keys, true) {
             return;
@@ -114,7 +114,7 @@ fn keys(slugs: &[&str], group_slugs: &[&str]) -> Vec<String> {
 }
 
 impl Assignment {
-    /// Returns true if the assignment is paired by a number in its name.
+    /// Returns true if the assignment's pairing key is a number from its name, such as the 1 in `hw1`.
     pub fn is_numbered(&self) -> bool {
         self.key.starts_with('#')
     }

@@ -1,4 +1,5 @@
-//! Resolves the names in formulas, and decides how their lists are paired.
+//! Resolves the names in formulas. Where a formula combines lists, as in `max(hw, redo)`, also decides which of their
+//! items belong together.
 //!
 //! Every value is a list whose length is the same for all students. A single number is a list of one item.
 
@@ -10,14 +11,14 @@ use lectern_proto::v1::CalculatedColumn;
 use super::parser::{self, Expr, ExprKind, Function};
 use super::{Catalog, ErrorKind, FormulaError, Number, Operator};
 
-/// The maximum number of items that a course's formulas may calculate for one student.
+/// The maximum number of list items that a course's formulas may calculate for one student.
 const MAX_COST: usize = 50_000;
 
-/// A course's compiled columns.
+/// The compiled formulas of a course's calculated gradebook columns.
 #[derive(Debug, Default)]
 pub(crate) struct Program {
     pub catalog: Catalog,
-    /// In the instructor's order.
+    /// The calculated columns, in the order in which the instructor listed them.
     pub columns: Vec<Column>,
     /// The indexes of the columns, ordered so that each follows the columns that it uses.
     pub order: Vec<usize>,
@@ -25,7 +26,7 @@ pub(crate) struct Program {
     pub used: BTreeSet<usize>,
     /// Whether a compiled formula names an unpublished assignment.
     pub has_unpublished: bool,
-    /// The number of items that the compiled formulas calculate.
+    /// The number of list items that the compiled formulas calculate for one student. Limited to `MAX_COST`.
     cost: usize,
 }
 
@@ -33,7 +34,7 @@ pub(crate) struct Program {
 pub(crate) struct Column {
     pub name: String,
     pub formula: Formula,
-    /// Whether the column must have a single value.
+    /// Whether the column's formula must produce a single value, as opposed to a list.
     is_single: bool,
 }
 
@@ -49,18 +50,19 @@ pub(crate) struct Node {
     pub op: Op,
     pub arguments: Vec<Node>,
     pub shape: Shape,
-    /// The node's bytes in the formula.
+    /// The byte range of this expression in the formula's text.
     pub span: Range<usize>,
 }
 
-/// What is known about a value before it is calculated.
+/// The compile-time properties of the list that an expression produces, such as its length.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shape {
-    /// For each item, the assignment that it stems from, if any.
+    /// For each item of the list, the index of the assignment that it comes from, if any.
     pub items: Vec<Option<usize>>,
-    /// Whether the items come from an assignment group. Such items are paired by name instead of by position.
+    /// Whether the items come from an assignment group. When two groups are combined, their items are paired by name
+    /// (`hw1` with `redo1`) instead of by position.
     is_group: bool,
-    /// Whether the items are true or false.
+    /// Whether the items are booleans, as opposed to numbers.
     pub is_condition: bool,
     /// Whether the value depends on an unpublished assignment.
     pub has_unpublished: bool,
@@ -72,14 +74,14 @@ pub(crate) enum Op {
     Column(usize),
     Total,
     Points,
-    /// Reads a fact about each assignment in the node's shape.
+    /// Reads a fact, such as the score, about each assignment listed in the node's `shape.items`.
     Read(Fact),
     GroupPercent(usize),
     /// An unpublished assignment or a group without published assignments. It is treated as work that has no score yet.
     Unpublished,
     /// Joins the arguments into one list.
     List,
-    /// Combines the arguments item by item. Holds one pairing for each argument.
+    /// Combines lists item by item, as in `hw + bonus`. Each argument has a `Pairing` that says how its items line up.
     Each(ItemOp, Vec<Pairing>),
     /// Reduces the items of all arguments to one.
     Reduce(Reducer),
@@ -118,17 +120,18 @@ pub(crate) enum Reducer {
     Count,
 }
 
-/// Which item of an argument goes with each item of the result.
+/// How an argument's items line up with the result's items, in an item-by-item operation such as `max(hw, redo)`.
 #[derive(Debug)]
 pub(crate) enum Pairing {
     /// The argument has a single item, which is used for every item of the result.
     Repeat,
     ByPosition,
-    /// The position of each item's partner in the argument. A missing partner counts as 0.
+    /// For each item of the result, the position in the argument of the assignment with the matching name (`redo1` for
+    /// `hw1`). If there is no match, the value 0 is used.
     ByName(Vec<Option<usize>>),
 }
 
-/// What a name stands for.
+/// The column, group or assignment that a name in a formula refers to.
 enum Named {
     Column(usize),
     Group(usize),
@@ -143,12 +146,12 @@ impl Shape {
 }
 
 impl Formula {
-    /// Returns a node's part of the formula, on one line.
+    /// Returns the source text of `node`, on one line.
     pub fn source(&self, node: &Node) -> String {
         self.text[node.span.clone()].split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// Turns the formula into an error unless it has a single value.
+    /// Records a compile error if the formula produces a list instead of a single value.
     fn require_single(&mut self) {
         if let Ok(root) = &self.root
             && let Err(error) = require_single(root)
@@ -179,7 +182,8 @@ impl Program {
         program
     }
 
-    /// Compiles a formula that can use the columns, and that must have a single value.
+    /// Compiles a condition, such as `total >= 50`. It may refer to calculated columns, and must produce a single
+    /// value.
     pub fn compile_condition(&mut self, text: &str) -> Formula {
         let root = parser::parse(text).and_then(|expr| self.compile(&expr));
         let mut formula = Formula { text: text.into(), root };
@@ -187,8 +191,8 @@ impl Program {
         formula
     }
 
-    /// Compiles a condition that is evaluated on its own. Its cost is not added to the total cost of the course's
-    /// formulas.
+    /// Compiles a condition that is evaluated separately from the course grade, such as an assignment's prerequisite.
+    /// It doesn't use up any of the `MAX_COST` budget for formulas that are compiled later.
     pub fn compile_extra(&mut self, text: &str) -> Formula {
         self.catalog.set_keys();
         let cost = self.cost;
@@ -201,7 +205,8 @@ impl Program {
         self.columns.iter().position(|column| column.name == name)
     }
 
-    /// Compiles a column after the columns that it uses. `path` holds the columns that are waiting for this one.
+    /// Compiles a column, after recursively compiling the columns that it uses. `path` is the stack of columns that are
+    /// being compiled, and is used to detect cycles.
     fn compile_column(&mut self, columns: &[CalculatedColumn], index: usize, path: &mut Vec<usize>) {
         if self.order.contains(&index) {
             return;
@@ -367,7 +372,8 @@ impl Program {
         Ok((Op::Each(op, pairings), Shape { is_condition, ..shape }))
     }
 
-    /// Pairs the items of an operation's arguments: groups by name, and other lists by position.
+    /// Lines up the items of an operation's arguments. Assignment groups are matched by name (`hw1` with `redo1`), and
+    /// other lists by position. Also returns the shape of the result.
     fn pair(&self, arguments: &[Node]) -> Result<(Vec<Pairing>, Shape), FormulaError> {
         let shapes = || arguments.iter().map(|argument| &argument.shape);
         let assignment = |item: &Option<usize>| &self.catalog.assignments[item.expect("a group holds assignments")];
@@ -419,7 +425,8 @@ impl Program {
     }
 }
 
-/// If `expr` is a name or a function of a name, returns the fact that it reads and the name's expression.
+/// If `expr` is a name such as `hw`, or a function of a name such as `done(hw)`, returns the fact to read (here `Score`
+/// or `Done`) and the expression for the name.
 fn as_fact<'a, 'b>(expr: &'a Expr<'b>) -> Option<(Fact, &'a Expr<'b>)> {
     let fact = match expr.kind {
         ExprKind::Name(_) | ExprKind::Assignment(_) => return Some((Fact::Score, expr)),

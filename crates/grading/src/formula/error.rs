@@ -8,13 +8,14 @@ use std::ops::Range;
 pub struct FormulaError {
     /// What is wrong.
     pub kind: ErrorKind,
-    /// The bytes of the formula that are wrong. Empty if something is missing there.
+    /// The byte range of the error in the formula. If something is missing, this is an empty range at that position.
     pub span: Range<usize>,
 }
 
 /// What is wrong with a formula.
 ///
-/// Refusals quote these messages, and nodes store refusals. Changing a message therefore needs a feature level.
+/// When a command is refused because of a formula, the message becomes part of the replicated state. All nodes must
+/// store the same text, so changing a message needs a new cluster feature level.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ErrorKind {
     /// The formula exceeds [`super::MAX_LENGTH`].
@@ -52,7 +53,7 @@ pub enum ErrorKind {
     /// Two lists have different lengths.
     #[error("a list of {0} items can't be paired with a list of {1}")]
     Lengths(usize, usize),
-    /// Two groups have no assignments whose names match.
+    /// A formula combines two groups, but none of their assignments have matching names, such as `hw1` and `redo1`.
     #[error("{0} has no partner, because groups are paired by names such as hw1 and redo1")]
     Unpaired(String),
     /// A list is used in place of a single value.

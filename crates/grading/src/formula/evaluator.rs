@@ -13,7 +13,7 @@ use crate::{Mark, Tally, Totals};
 /// One item in the list that a formula evaluates to.
 pub(crate) type Item = Result<Number, Failure>;
 
-/// Why an item has no number.
+/// The reason why an item in a formula's result has no value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Failure {
     /// The item is omitted from its list, because the student is excused from the given assignment.
@@ -24,7 +24,7 @@ pub(crate) enum Failure {
     Excused(usize),
     /// The item depends on work that has no score yet. Only occurs in [`Mode::Current`].
     Open,
-    /// No work counts towards the total.
+    /// The student has no course total, because no assignment counts towards it.
     NoWork,
     /// The formula needs a value from a list, but the `best` function dropped all of the list's items.
     EmptyList,
@@ -45,7 +45,7 @@ pub(crate) enum Mode {
     Final,
 }
 
-/// One student's totals, with the values of all columns.
+/// Evaluates formulas for one student. Holds the student's totals and the values of all calculated columns.
 pub(crate) struct Evaluator<'a> {
     program: &'a Program,
     totals: &'a Totals,
@@ -60,8 +60,8 @@ impl<'a> Evaluator<'a> {
         Self { program, totals, mode, total: OnceCell::new(), columns: Vec::new() }.with_columns(None)
     }
 
-    /// Calculates all columns for an overridden grade. `value` replaces the column at index `score`, or the course
-    /// total if `score` is `None`.
+    /// Calculates all columns for a student whose course grade was overridden with `value`. If `score` is the index of
+    /// a column, `value` replaces that column. Otherwise it replaces the course total.
     pub fn with_override(program: &'a Program, totals: &'a Totals, score: Option<usize>, value: Number) -> Self {
         let total = if score.is_some() { OnceCell::new() } else { OnceCell::from(Ok(value)) };
         let evaluator = Self { program, totals, mode: Mode::Final, total, columns: Vec::new() };
@@ -155,7 +155,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Calls `visit` with the arguments of each item of an [`Op::Each`].
+    /// Lines up the arguments of an [`Op::Each`] node, and calls `visit` once for each item of the result. For
+    /// `max(hw, redo)`, it passes the scores of `hw1` and `redo1`, then those of `hw2` and `redo2`, and so on.
     pub fn for_each_pair(&self, node: &Node, mut visit: impl FnMut(&[Item])) {
         let Op::Each(op, pairings) = &node.op else { return };
         let values: Vec<Vec<Item>> = node.arguments.iter().map(|argument| self.items(argument)).collect();
@@ -177,7 +178,7 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Returns the value of work that has no score.
+    /// Returns the value of ungraded work: 0 for the final grade, and unknown for the current grade.
     fn open(&self) -> Item {
         if self.mode == Mode::Final { Ok(Number::ZERO) } else { Err(Failure::Open) }
     }
@@ -282,7 +283,8 @@ fn reduce(reducer: Reducer, items: &[Item]) -> Item {
     }
 }
 
-/// Calculates one item of an operation. If an argument is omitted from its list, the result is omitted too.
+/// Applies `op` to one item from each argument list. If it needs an item that is omitted (excused or dropped), the
+/// result is omitted too.
 fn apply(op: ItemOp, arguments: &[Item]) -> Item {
     let to_step = |round: fn(Number) -> i128| {
         let (value, step) = (arguments[0]?, arguments.get(1).copied().unwrap_or(Ok(Number::ONE))?);

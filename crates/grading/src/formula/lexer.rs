@@ -6,7 +6,7 @@ use super::{ErrorKind, FormulaError, Number};
 
 /// Operators and punctuation. Longer symbols come first, so that `<=` isn't read as `<`.
 const SYMBOLS: [&str; 17] = ["<=", ">=", "==", "!=", "<>", "<", ">", "=", "+", "-", "*", "/", "(", ")", "[", "]", ","];
-/// Marks a name as an assignment's, for when a group or column has the same name.
+/// Resolves an ambiguous name: `assignment.final` is the assignment, even if a group or column is also called `final`.
 const ASSIGNMENT_PREFIX: &str = "assignment.";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,8 +68,8 @@ fn scan(text: &str, first: char) -> (Result<Token<'_>, ErrorKind>, usize) {
     (Err(ErrorKind::Character(hint)), first.len_utf8())
 }
 
-/// Returns the length in bytes of the word at the start of `text`. Short names contain hyphens, so a hyphen between
-/// two letters or digits belongs to the word.
+/// Returns the length in bytes of the word at the start of `text`. A hyphen inside a word, as in the assignment name
+/// `hw-1`, belongs to the word and is not a minus sign.
 pub(super) fn word_length(text: &str) -> usize {
     let end = text.find(|c: char| !c.is_alphanumeric() && c != '_' && c != '-').unwrap_or(text.len());
     text[..end].trim_end_matches('-').len()

@@ -4,7 +4,7 @@
 //! students. The `evaluator` then calculates each student's values as exact fractions.
 //!
 //! The replicated state machine checks formulas and evaluates prerequisites. All nodes must agree on the results, so
-//! any change to what a formula means needs a feature level.
+//! any change to what a formula means needs a new cluster feature level.
 
 mod catalog;
 mod compiler;
@@ -27,7 +27,7 @@ pub const MAX_LENGTH: usize = 2_000;
 /// The maximum length of a column's name, in characters.
 pub const MAX_NAME: usize = 40;
 
-/// The words that have a meaning of their own in formulas or labels.
+/// The reserved words of formulas and of grade labels such as `{letter}`.
 const RESERVED: [&str; 6] = ["and", "or", "not", "total", "points", "letter"];
 
 /// Checks a formula's syntax, without resolving its names.
@@ -40,7 +40,7 @@ pub fn is_column_name(name: &str) -> bool {
     is_plain_name(name) && name.chars().count() <= MAX_NAME
 }
 
-/// Returns a name as a formula must spell it. Reserved words and names that start with a digit need quotes.
+/// Quotes a name for use in a formula, if necessary. Reserved words and names that start with a digit need quotes.
 pub fn quote(name: &str) -> String {
     if is_plain_name(name) { name.into() } else { format!("'{name}'") }
 }
@@ -49,7 +49,7 @@ fn is_plain_name(name: &str) -> bool {
     name.starts_with(char::is_alphabetic) && lexer::word_length(name) == name.len() && !RESERVED.contains(&name)
 }
 
-/// Replaces each use of the name `old` in a formula. Returns the formula unchanged if it has a syntax error.
+/// Replaces each use of the name `old` in a formula. Returns the formula unchanged if it can't be split into tokens.
 pub fn rename(formula: &str, old: &str, new: &str) -> String {
     let tokens = lexer::tokenize(formula).unwrap_or_default();
     let mut renamed = formula.to_owned();

@@ -42,17 +42,18 @@ impl Number {
         Self::integer(value.into())
     }
 
-    /// Converts ten-thousandths of a point.
+    /// Creates a number from a score, which is given in ten-thousandths of a point.
     pub fn from_points(points: i64) -> Self {
         Self { numerator: points.into(), denominator: POINT.into() }
     }
 
-    /// Converts hundredths.
+    /// Creates the number `hundredths / 100`.
     pub fn from_hundredths(hundredths: i64) -> Self {
         Self { numerator: hundredths.into(), denominator: 100 }
     }
 
-    /// Converts a share to a percentage. Returns `None` if no work counts.
+    /// Converts a fraction of the points possible to a percentage. Returns `None` if the denominator is 0, which means
+    /// that no work counts towards the grade.
     pub fn from_share(share: &Share) -> Option<Self> {
         if share.denominator.is_zero() {
             return None;
@@ -113,7 +114,7 @@ impl Number {
         unreduced().or_else(|| Self::from_big(&(self.to_big() * other.to_big())))
     }
 
-    /// Divides by `other`. Also returns `None` if `other` is 0.
+    /// Divides by `other`. Returns `None` on overflow, or if `other` is 0.
     pub fn divided_by(self, other: Self) -> Option<Self> {
         self.times(Self::fraction(other.denominator * other.numerator.signum(), other.numerator.checked_abs()?)?)
     }
@@ -176,7 +177,7 @@ mod tests {
 
     use super::*;
 
-    /// Numbers of all sizes, so that both the unreduced and the reduced paths are taken.
+    /// Generates fractions of all sizes, to test both the 128-bit arithmetic and its fallback on overflow.
     fn any_number() -> impl Strategy<Value = Number> {
         (any::<i128>(), 1..=i128::MAX, 0_u32..127, 0_u32..127).prop_map(|(numerator, denominator, left, right)| {
             Number { numerator: numerator >> left, denominator: (denominator >> right).max(1) }
@@ -185,7 +186,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn agrees_with_big_fractions(a in any_number(), b in any_number()) {
+        fn arithmetic_matches_arbitrary_precision_fractions(a in any_number(), b in any_number()) {
             let (big_a, big_b) = (a.to_big(), b.to_big());
             prop_assert_eq!(a.cmp(&b), big_a.cmp(&big_b));
             prop_assert_eq!(a.plus(b), Number::from_big(&(&big_a + &big_b)));

@@ -12,7 +12,7 @@ const MAX_HEIGHT: usize = 100;
 const NOT: u8 = 3;
 /// The precedence of comparisons.
 const COMPARISON: u8 = 4;
-/// The precedence of a minus sign. It binds most tightly.
+/// The precedence of unary minus. It binds most tightly.
 const SIGN: u8 = 7;
 
 /// A node of the syntax tree.
@@ -85,7 +85,7 @@ impl Operator {
         }
     }
 
-    /// Returns true if the operator's result is true or false.
+    /// Returns true if the operator produces a boolean.
     pub fn is_condition(self) -> bool {
         self.precedence() <= COMPARISON
     }
@@ -172,7 +172,7 @@ struct Parser<'a> {
     next: usize,
     /// The formula's length in bytes.
     length: usize,
-    /// The number of active calls of `expression`.
+    /// The current recursion depth of `expression()`.
     depth: usize,
 }
 

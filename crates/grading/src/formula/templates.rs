@@ -5,22 +5,22 @@ use lectern_proto::v1::ResultRow;
 use super::quote;
 use crate::results::LETTER;
 
-/// Limits a formula's value to `max`.
+/// Returns a formula that limits the value of `formula` to `max`.
 pub fn cap(formula: &str, max: &str) -> String {
     format!("min({formula}, {max})")
 }
 
-/// Returns the highest percentage among some assignments or groups.
+/// Returns a formula for the highest percentage among the named assignments or groups.
 pub fn best_of(names: &[String]) -> String {
     let percentages: Vec<String> = names.iter().map(|name| format!("percent({})", quote(name))).collect();
     format!("max({})", percentages.join(", "))
 }
 
-/// Adds a hurdle to a result table: every passing row also requires at least `percent` in the assignment or group
-/// `name`.
+/// Adds a minimum requirement, such as 40 % in the exam, to the table that decides course grades. Every row with a
+/// passing grade then also requires at least `percent` in the assignment or group `name`.
 ///
-/// An empty table first gets one passing row, which gives the scheme's letter, or `pass` if there is no scheme. A table
-/// without a failing row gets one with the label `failed`.
+/// If the table is empty, a passing row is added first. It awards the grading scheme's letter, or `pass` if the course
+/// has no scheme. If the table has no failing row, one is added with `failed` as its label.
 pub fn hurdle(rows: &[ResultRow], has_scheme: bool, name: &str, percent: &str, failed: &str) -> Vec<ResultRow> {
     let row = |label: &str| ResultRow { label: label.into(), condition: String::new() };
     let mut rows = if rows.is_empty() { vec![row(if has_scheme { LETTER } else { "pass" })] } else { rows.to_vec() };

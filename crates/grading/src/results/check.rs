@@ -15,7 +15,8 @@ pub const MAX_ROWS: usize = 100;
 /// The maximum length of a row's label, in characters.
 pub const MAX_LABEL: usize = 48;
 
-/// The reason why a policy's columns or result table are invalid, apart from their formulas.
+/// An error in the structure of a grading policy's calculated columns or result table. Errors inside a formula are
+/// reported as a `FormulaProblem` instead.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TableError {
     /// There are more than [`MAX_COLUMNS`] columns or [`MAX_ROWS`] rows.
@@ -26,13 +27,13 @@ pub enum TableError {
     DuplicateColumn(String),
     /// A label is longer than [`MAX_LABEL`], or contains a colon.
     Label(String),
-    /// A label in braces names no column.
+    /// A row's label is a placeholder such as `{mark}`, but there is no column with that name.
     UnknownColumn(String),
     /// A label is [`LETTER`], but the course has no grading scheme.
     NoScheme,
     /// A row has no condition, but is not the last.
     Unconditional(String),
-    /// The last row has a condition.
+    /// The last row has a condition, so a student might match no row at all.
     NoLastRow,
 }
 
@@ -72,7 +73,7 @@ pub fn check_table(policy: &GradingPolicy) -> Result<(), TableError> {
 pub enum Place {
     /// The column with this name.
     Column(String),
-    /// The row with this label.
+    /// The condition of the result table's row with this label.
     Row(String),
     /// The prerequisite of the assignment with this slug.
     Prerequisite(String),

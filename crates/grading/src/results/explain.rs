@@ -15,7 +15,7 @@ use super::{CourseRules, Label, Row, SCORE, notes};
 use crate::formula::{Evaluator, Failure, Formula, Item, ItemOp, Mode, Node, Number, Op, Operator};
 use crate::{Level, Mark, Percent, Plan, Totals};
 
-/// The maximum number of ungraded assignments whose scores `outcomes` varies individually.
+/// The maximum number of ungraded assignments for which `outcomes()` tries out hypothetical scores one at a time.
 const MAX_VARIED: usize = 100;
 
 /// An assignment's compiled prerequisite.
@@ -39,7 +39,7 @@ impl CourseRules {
         Prerequisite { formula: self.program.compile_extra(formula), assignment: self.program.catalog.assignment(slug) }
     }
 
-    /// Decides whether a student's marks meet a prerequisite. Work without a score counts as 0.
+    /// Decides whether a student's scores meet an assignment's prerequisite. Work without a score counts as 0.
     ///
     /// The assignment's own score is ignored. Otherwise, a student who passes a resit would no longer meet its
     /// prerequisite, such as `total < 40`.
@@ -103,8 +103,9 @@ impl CourseRules {
         outcomes
     }
 
-    /// Returns the grade that the student would get for each percentage scored on all remaining work. The list is empty
-    /// if the grade depends on unpublished work, whose points are unknown.
+    /// Predicts the student's course grade if they score 0 %, 1 %, and so on up to 100 % on all remaining work.
+    /// Percentages that give the same grade are merged into ranges. The list is empty if the grade depends on
+    /// unpublished work, whose points are unknown.
     fn outlook(&self, outcomes: &Outcomes<'_>) -> Vec<GradeRange> {
         let has_unpublished = |formula: &Formula| formula.root.as_ref().is_ok_and(|root| root.shape.has_unpublished);
         let shown = self.rows.iter().filter_map(|row| match row.label {
@@ -165,8 +166,8 @@ impl CourseRules {
         let own_level = score.ok().and_then(|score| self.scheme.level(score));
         let own_level = self.scheme.levels().iter().position(|level| Some(&*level.name) == own_level);
 
-        // List the possible grades in table order. A `{letter}` row adds each of the scheme's letters, down to the
-        // student's own. Any other row adds its label.
+        // List the possible grades in the order of the result table. A `{letter}` row contributes the grading scheme's
+        // letters from the best down to the student's own, such as A, B, C. Any other row contributes its label.
         let mut grades: Vec<(usize, Option<&Level>, String)> = Vec::new();
         for (index, row) in self.rows.iter().enumerate() {
             if row.label == Label::Letter {
@@ -270,7 +271,7 @@ impl CourseRules {
     }
 }
 
-/// Returns a node's symbol if the node is a comparison.
+/// If the node is a comparison, returns its operator, such as `>=`.
 fn comparison(node: &Node) -> Option<&'static str> {
     if let Op::Each(ItemOp::Binary(operator), _) = &node.op { operator.comparison() } else { None }
 }
@@ -279,8 +280,8 @@ fn is_true(item: Item) -> bool {
     item.is_ok_and(|value| !value.is_zero())
 }
 
-/// Decides whether a condition is met, not met or still open. `results` has an entry for each hypothetical outcome:
-/// whether the condition holds, and the value that the condition tests.
+/// Decides whether a condition is met, is not met, or still depends on ungraded work. `results` has an entry for each
+/// set of hypothetical scores: whether the condition holds, and the value tested (`exam` in `exam >= 40`).
 fn state(results: &[(bool, Item)], has_unpublished: bool) -> ConditionState {
     if results.iter().all(|(holds, _)| *holds) {
         ConditionState::Met

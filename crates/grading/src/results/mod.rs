@@ -1,8 +1,9 @@
 //! Turns a student's totals into the course grade, using the calculated columns, the result table and the grading
 //! scheme.
 //!
-//! The *final* grade counts work without a score as 0. The *current* grade leaves that work out of percentages, and is
-//! absent if a formula needs the work in any other way. There is no fair guess for a retake or a missing lab.
+//! The *final* grade counts ungraded work as 0. The *current* grade leaves ungraded work out of percentages. If a
+//! formula needs the score of such work, as in `max(exam, retake)`, there is no current grade, because no guess at the
+//! score would be fair.
 
 mod check;
 mod explain;
@@ -19,9 +20,9 @@ use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Number, P
 use crate::points::POINT;
 use crate::{Mark, Percent, Scheme, Totals};
 
-/// The name of the column that replaces the course percentage.
+/// If a course has a calculated column with this name, grades are based on it instead of on the course percentage.
 pub const SCORE: &str = "score";
-/// The label that stands for the grading scheme's letter.
+/// A placeholder label in the result table. It is replaced by the student's letter grade from the grading scheme.
 pub const LETTER: &str = "{letter}";
 
 /// A course's compiled rules for the course grade. Compile them once, and use them for all students.
@@ -29,7 +30,7 @@ pub const LETTER: &str = "{letter}";
 pub struct CourseRules {
     program: Program,
     scheme: Scheme,
-    /// The result table. A course without one has a single row for its scheme.
+    /// The result table, whose first matching row decides a student's grade. Defaults to a single `{letter}` row.
     rows: Vec<Row>,
     /// The index of the column [`SCORE`].
     score: Option<usize>,
@@ -56,12 +57,13 @@ pub struct CourseGrade {
     pub total: CourseTotal,
     /// The values of the columns that [`CourseRules::column_names`] lists.
     pub columns: Vec<CalculatedValue>,
-    /// Whether the student meets none of the result table's conditions, and gets the fixed label of its last row.
+    /// Whether the student meets none of the result table's conditions, and its last row gives them a fixed grade such
+    /// as `F` (as opposed to a placeholder such as `{letter}`).
     pub is_lowest: bool,
 }
 
 impl CourseRules {
-    /// Compiles a course's rules. `assignments` are the published ones, in the order of the course's plan.
+    /// Compiles a course's rules. `assignments` must be the published assignments, in the same order as in its `Plan`.
     pub fn new(policy: &GradingPolicy, groups: &[AssignmentGroup], assignments: &[AssignmentInfo<'_>]) -> Self {
         Self::compile(policy, Catalog::new(groups, assignments, false))
     }
@@ -85,7 +87,7 @@ impl CourseRules {
         Self { program, scheme, rows, score, show_points: policy.show_points }
     }
 
-    /// Returns the names of the columns that have a single value.
+    /// Returns the names of the calculated columns that produce a single value, as opposed to a list.
     pub fn column_names(&self) -> Vec<String> {
         self.single_columns().map(|index| self.program.columns[index].name.clone()).collect()
     }
@@ -100,7 +102,8 @@ impl CourseRules {
         (0..self.program.columns.len()).filter(move |index| !is_list(&self.program.columns[*index].formula))
     }
 
-    /// Calculates a student's course grade. If `final_override` is given, the final label is based on it.
+    /// Calculates a student's course grade. If `final_override` is given, that percentage is used instead of the
+    /// calculated one to choose the final grade, such as `B` or `pass`.
     pub fn grade(&self, totals: &Totals, final_override: Option<Percent>) -> CourseGrade {
         let r#final = Evaluator::new(&self.program, totals, Mode::Final);
         // If all work is graded, the current and the final values are the same.
@@ -133,7 +136,8 @@ impl CourseRules {
         CourseGrade { total, columns, is_lowest }
     }
 
-    /// Returns the column [`SCORE`] or else the course percentage, rounded to hundredths.
+    /// Returns the value of the column [`SCORE`], or the course percentage if there is no such column. The result is
+    /// rounded to hundredths.
     fn score(&self, evaluator: &Evaluator<'_>, totals: &Totals) -> Result<Percent, Failure> {
         match (self.score, evaluator.mode()) {
             (Some(index), _) => evaluator.column(index)[0]?.to_fixed(100).map(Percent).ok_or(Failure::TooLarge),
@@ -225,9 +229,10 @@ pub fn format_row(row: &ResultRow) -> String {
     }
 }
 
-/// Returns true if a scheme's boundary is too high for a percentage, so that it was probably meant as points.
+/// Returns true if a grade boundary is implausibly high for a percentage. The instructor probably meant points.
 pub fn is_out_of_reach(policy: &GradingPolicy, boundary: Percent) -> bool {
-    // Extra credit can lift a total somewhat above 100 %. The column `score` can have any scale.
+    // Allow up to 125 % for extra credit. If the course has a `score` column, boundaries refer to that column, which
+    // can have any scale.
     boundary > Percent(12_500) && policy.columns.iter().all(|column| column.name != SCORE)
 }
 
@@ -247,7 +252,8 @@ fn parse_label(program: &Program, label: &str) -> Label {
     }
 }
 
-/// Expresses the course percentages in points. Without weights, that is the sum of the scores.
+/// Converts the current and the final course percentage to points. If the assignment groups have no weights, the result
+/// is simply the sum of the scores.
 fn point_totals(current: &Evaluator<'_>, r#final: &Evaluator<'_>) -> PointTotals {
     let points = |evaluator: &Evaluator<'_>| {
         evaluator.share_of(evaluator.possible()).ok().and_then(|points| points.to_fixed(POINT)).unwrap_or(0)

@@ -1,4 +1,4 @@
-//! Describes what a formula dropped, capped or raised for one student.
+//! Writes notes that tell a student which scores a formula dropped, capped or raised, such as "Dropped: hw2 (4)."
 
 use crate::formula::{Catalog, Evaluator, Formula, Item, ItemOp, Node, Op, best_positions};
 
@@ -74,7 +74,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Returns the slug of the assignment that a node's item stems from.
+    /// Returns the slug of the assignment at `position` in the list that `node` produces, if that item has one.
     fn slug(&self, node: &Node, position: usize) -> Option<String> {
         node.shape.items[position].map(|index| self.catalog.assignments[index].slug.clone())
     }

@@ -19,7 +19,8 @@ impl Course {
     /// Adds a group. `scores` has a word for each assignment: a score, `-` for ungraded, or `EX` for excused. An `L`
     /// after a score marks it as late.
     ///
-    /// An assignment is named after the group, with a number if there are several. A `slug=` prefix overrides the name.
+    /// Assignments are named after their group: `hw1`, `hw2` and so on, or just `hw` if there is only one. To choose
+    /// another name, put it before the score, as in `redo3=5`.
     fn group(mut self, slug: &str, weight: u32, possible: i64, scores: &str) -> Self {
         let settings = v1::AssignmentGroupSettings { name: slug.into(), weight: weight * 100, ..Default::default() };
         let group = AssignmentGroup { group_id: slug.into(), slug: slug.into(), settings: Some(settings), revision: 1 };
@@ -142,7 +143,7 @@ fn evaluates_operators_and_functions() {
 }
 
 #[test]
-fn errors_mark_position_in_formula() {
+fn formula_errors_show_their_position() {
     let course = sample().column("a", "x + 1");
     for (formula, expected) in [
         ("", ">><<: expected a number or a name"),
@@ -168,7 +169,7 @@ fn errors_mark_position_in_formula() {
 }
 
 #[test]
-fn limits_size_of_formulas() {
+fn overly_long_or_complex_formulas_are_rejected() {
     let mut course = sample().column("c0", "[hw, hw, hw, hw]");
     assert!(course.eval(&"1".repeat(2_001)).contains("at most 2000 characters"));
     for formula in ["(".repeat(1_000), "-".repeat(1_000), ["1"; 900].join("+")] {
@@ -182,7 +183,7 @@ fn limits_size_of_formulas() {
 }
 
 #[test]
-fn pairs_groups_by_name() {
+fn assignments_in_two_groups_are_paired_by_name() {
     let exams = || Course::default().group("exam", 0, 10, "3 4 5");
     let best = |course: Course| course.eval("max(exam, redo)");
     assert_eq!(best(exams().group("redo", 0, 10, "redo-03=9 exam1-again=8")), "8 4 9");
@@ -253,9 +254,9 @@ fn explains_conditions_for_next_grade() {
     assert_eq!(explanation.columns[0].notes, notes);
 }
 
-/// On this scale 1 is best, so full marks fail.
+/// The exam is graded from 1 (best) to 5 (worst), so scoring 100 % of its 5 points is a fail.
 #[test]
-fn outlook_handles_lower_is_better_scale() {
+fn grade_prediction_works_when_lower_scores_are_better() {
     let course =
         Course::default().group("exam", 0, 5, "-").table(&["pass: done(exam) and exam >= 1 and exam <= 4", "fail"]);
     assert_eq!(ranges(&course.explain()), [(0, 19, "fail"), (20, 80, "pass"), (81, 100, "fail")]);
@@ -263,20 +264,20 @@ fn outlook_handles_lower_is_better_scale() {
 }
 
 #[test]
-fn explanation_expands_condition_columns() {
+fn explanation_lists_conditions_inside_referenced_column() {
     let course = sample().column("ok", "mid >= 20 and final >= 95").table(&["pass: ok and ok", "fail"]);
     let parts = [("mid >= 20", ConditionState::Met), ("final >= 95", ConditionState::NotMet)];
     assert_eq!(states(course.explain().next.as_ref()).1, parts);
 }
 
 #[test]
-fn next_grade_skips_earlier_failing_row() {
+fn failing_grade_is_not_suggested_as_next_grade() {
     let course = Course::default().group("exam", 0, 100, "95").letters().table(&["F: exam < 40", "{letter}"]);
     assert_eq!((course.total().final_level, course.explain().next), ("A".into(), None));
 }
 
 #[test]
-fn label_shows_column_value() {
+fn grade_label_can_show_calculated_column_value() {
     let course = Course::default().group("exam", 0, 5, "2.7").column("better", "round(round(exam, 1/3) - 1/3, 0.1)");
     let course = course.table(&["{better}"]);
     assert_eq!(course.total().final_level, "2.30");
@@ -290,7 +291,7 @@ fn explanation_lists_dropped_work() {
 }
 
 #[test]
-fn point_total_credits_excused_work() {
+fn excused_work_is_credited_towards_required_points() {
     let mut course = Course::default().group("hw", 0, 100, "90 EX 90").table(&["A: points >= 270", "F"]);
     course.policy.show_points = true;
     let total = course.total();
@@ -318,7 +319,7 @@ fn prerequisite_ignores_score_of_own_assignment() {
 }
 
 #[test]
-fn rejects_malformed_tables() {
+fn malformed_result_tables_are_rejected() {
     let check = |rows: &[&str]| check_table(&sample().table(rows).policy);
     assert_eq!(check(&["A: total >= 90"]), Err(TableError::NoLastRow));
     assert_eq!(check(&["A", "F"]), Err(TableError::Unconditional("A".into())));
@@ -328,7 +329,7 @@ fn rejects_malformed_tables() {
 }
 
 #[test]
-fn rename_skips_functions_and_longer_names() {
+fn renaming_in_formula_ignores_functions_and_partial_matches() {
     assert_eq!(formula::rename("sum(sum) + 'sum' + sums", "sum", "all"), "sum(all) + all + sums");
 }
 

@@ -1,15 +1,15 @@
-//! Converts whole HTML pages to Markdown. Unlike a question, a page keeps its headings, links and pictures, and its
-//! text is escaped.
+//! Converts whole HTML pages to Markdown. Unlike the conversion of quiz questions, this keeps headings, links and
+//! pictures, and escapes Markdown's special characters in the text.
 
 use std::collections::BTreeSet;
 
 use super::tree::{self, Element, Node};
 use super::{Writer, escape_non_tags, formula, names, tidy_whitespace, without_base64};
 
-/// Maps an address in the HTML to its address in the Markdown. Returns `None` if the target no longer exists.
+/// Maps a URL in the HTML to the URL to use in the Markdown. Returns `None` if the target no longer exists.
 pub type Resolver<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
-/// The delimiters of the formulas that Canvas renders in text, each with its Markdown delimiter.
+/// The delimiters of LaTeX formulas in Canvas pages, as (opening, closing, Markdown equivalent).
 const FORMULAS: [(&str, &str, &str); 3] = [("\\(", "\\)", "$"), ("\\[", "\\]", "$$"), ("$$", "$$", "$$")];
 
 /// A page that was converted to Markdown.
@@ -17,7 +17,7 @@ const FORMULAS: [(&str, &str, &str); 3] = [("\\(", "\\)", "$"), ("\\[", "\\]", "
 pub struct Page {
     /// The page's body.
     pub markdown: String,
-    /// The kinds of content that Markdown can't hold, such as `script`.
+    /// The kinds of content that were dropped because Markdown can't represent them, such as `script`.
     pub dropped: BTreeSet<&'static str>,
 }
 
@@ -63,7 +63,7 @@ impl Page {
     }
 }
 
-/// Converts a question's HTML as usual, but keeps its links and pictures.
+/// Converts a quiz question's HTML to Markdown, keeping its links and pictures. `resolve` rewrites their URLs.
 pub(crate) fn question_with_links(html: &str, resolve: &mut Resolver<'_>) -> String {
     let mut writer = Writer { resolve: Some(resolve), ..Writer::default() };
     writer.render(&tree::parse(&super::preprocess(html))).replace('\u{a0}', " ").trim().to_owned()
@@ -205,7 +205,8 @@ impl Writer<'_, '_> {
         }
     }
 
-    /// Handles the elements that a page treats differently from a question. Returns false for all others.
+    /// Handles the elements that are converted differently in a page than in a quiz question, such as scripts and
+    /// hidden text. Returns false for all other elements.
     pub(super) fn page_element(&mut self, element: &Element, line: &mut String) -> bool {
         let kind = match &*element.name {
             _ if is_for_screen_readers(element) => return true,
@@ -234,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn converts_structure() {
+    fn html_blocks_and_emphasis_become_markdown() {
         for (html, markdown) in [
             ("<h2>One <b>two</b></h2><p>a<br>b</p>", "## One **two**\n\na  \nb"),
             ("<ol type='a'><li>x</li><ul><li>y</li></ul></ol>", "1. x\n   - y"),
@@ -250,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn resolves_links_and_pictures() {
+    fn link_and_picture_urls_are_rewritten() {
         for (html, markdown) in [
             ("<a href='old (1).md'>See </a>it", "[See](new%20%281%29.md) it"),
             ("<a href='gone'>See</a> <img src='gone' alt='A'>", "See \\[picture: A\\]"),
@@ -269,13 +270,13 @@ mod tests {
     }
 
     #[test]
-    fn pipe_in_table_formula_is_not_doubled() {
+    fn pipe_in_table_formula_becomes_latex_vert() {
         let page = convert(r"<table><tr><td>\(P(A|B)\)</td><td>a|b</td></tr></table>");
         assert!(page.markdown.starts_with(r"| $P(A\vert{}B)$ | a\|b |"), "{}", page.markdown);
     }
 
     #[test]
-    fn reports_dropped_content() {
+    fn scripts_and_drawings_are_reported_as_dropped() {
         let page = convert("<p>a<script>1 < 2</script><svg><path d='M0'/><text>b</text></svg></p>");
         assert_eq!((&*page.markdown, Vec::from_iter(page.dropped)), ("a", vec!["drawing", "script"]));
     }

@@ -3,8 +3,8 @@
 use super::names::is_block;
 use super::tree::{self, Node};
 
-/// Returns the words of an HTML fragment, with a line for each block. If `keeps_lines` is true, the fragment's own line
-/// breaks and spaces are kept.
+/// Converts an HTML fragment to plain text, with each block element on its own line. If `keeps_lines` is true, line
+/// breaks and spaces in the HTML source are preserved.
 pub fn to_text(html: &str, keeps_lines: bool) -> String {
     let mut text = String::new();
     write(&tree::parse(&super::preprocess(html)), keeps_lines, &mut text);
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keeps_words_and_lines() {
+    fn html_becomes_plain_text_with_line_breaks() {
         let html = "<p>Expected <b>2.5</b>\n &amp; got 2</p><ul><li>a</li></ul><pre> x\n y</pre>";
         assert_eq!(to_text(html, false), "Expected 2.5 & got 2\n- a\n x\n y");
         assert_eq!(to_text("use <b>vector<int></b>\n  here", true), "use vector<int>\n  here");

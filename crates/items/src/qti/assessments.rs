@@ -1,4 +1,4 @@
-//! Reads the questions in a course export, and the list of questions in each quiz.
+//! Reads the QTI files of a course that was exported from another LMS: the questions, and which of them each quiz uses.
 
 use std::collections::HashMap;
 
@@ -14,7 +14,7 @@ use crate::{Problem, numbers};
 /// The questions and quizzes of a course export.
 #[derive(Debug)]
 pub struct Assessments {
-    /// The questions of all quizzes and banks, each once.
+    /// The questions of all quizzes and question banks, without duplicates.
     pub imported: Imported,
     /// The quizzes, by the path of their file.
     pub quizzes: HashMap<String, Assessment>,
@@ -31,17 +31,18 @@ pub struct Assessment {
     pub banks: Vec<String>,
 }
 
-/// A question or a pool in a quiz. A question is an index into [`Imported::questions`].
+/// An entry in a quiz: a fixed question, or a pool to draw random questions from. Questions are identified by their
+/// index in [`Imported::questions`].
 #[derive(Debug, PartialEq, Eq)]
 pub enum AssessmentEntry {
     /// A question that every student gets.
     Question {
-        /// The question.
+        /// The question's index in `Imported::questions`.
         index: usize,
-        /// Its points in this quiz.
+        /// The points that the question is worth in this quiz.
         points: i64,
     },
-    /// Questions that are drawn for each attempt.
+    /// A set of questions, from which each attempt gets a random selection.
     Pool {
         /// The number of questions to draw.
         draw: usize,
@@ -100,7 +101,8 @@ pub fn read(
     Ok(Assessments { imported: importer.imported, quizzes })
 }
 
-/// Converts the texts that refer to the course's files and pages to Markdown, with working links.
+/// Finds the HTML texts under `element` that link to the course's files or pages. Converts them to Markdown, and
+/// rewrites their links with `resolve`.
 fn resolve_links(element: &mut Element, resolve: &mut dyn FnMut(&str) -> Option<String>) {
     let has_links = ["FILEBASE", "_REFERENCE"].iter().any(|token| element.text.contains(token));
     if element.name == "mattext" && element.attribute("texttype") == "text/html" && has_links {
@@ -115,7 +117,7 @@ fn resolve_links(element: &mut Element, resolve: &mut dyn FnMut(&str) -> Option<
 /// Maps the XML elements of a quiz to the imported questions.
 struct Layout<'a> {
     placed: &'a Placed,
-    /// The path and the items of each question bank, by its identifier.
+    /// Maps each question bank's identifier to its file path and its `item` elements.
     banks: HashMap<&'a str, (&'a str, Vec<&'a Element>)>,
     references: usize,
 }
@@ -132,7 +134,8 @@ impl<'a> Layout<'a> {
         Some(quiz)
     }
 
-    /// Returns the questions that an item became, with their points. Empty if the item was left out.
+    /// Returns the index and points of each question that was imported from a QTI `item` element. There are several if
+    /// the item was split into parts, and none if it was skipped.
     fn parts(&self, file: &str, item: &Element) -> &'a [(usize, i64)] {
         let placed: &'a Placed = self.placed;
         placed.get(&(file.to_owned(), item.line, item.attribute("ident").to_owned())).map_or(&[], Vec::as_slice)
@@ -165,7 +168,8 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// Adds a group, which draws from its own questions or from a bank.
+    /// Adds a QTI question group to `quiz`. A group draws random questions, either from the items in `section` or from
+    /// a question bank.
     fn group(&mut self, file: &str, section: &Element, selection: &Element, quiz: &mut Assessment) {
         let value = |name: &str| selection.descendants(name).first().map_or("", |it| it.text.trim());
         let own = section.descendants("item");
@@ -200,7 +204,7 @@ impl<'a> Layout<'a> {
     }
 }
 
-/// Adds the parts of one question. If `points` is given, the parts share them.
+/// Adds each part of a question to `quiz` as a separate entry. If `points` is given, it is divided among the parts.
 fn push_parts(parts: &[(usize, i64)], points: Option<i64>, quiz: &mut Assessment) {
     let mut shares = points.map(|points| split_points(points, parts.len()));
     for &(index, own) in parts {

@@ -8,7 +8,7 @@ use crate::linear::{Part, accented, is_function_name, linear};
 pub use symbols::styled;
 use symbols::{ACCENTS, LARGE_OPERATORS, NEGATIONS, OPERATORS, ORDINARY, RELATIONS, lookup};
 
-/// Longer formulas are not converted.
+/// The maximum length of a formula's source. Longer formulas are not converted.
 const MAX_BYTES: usize = 8 << 10;
 /// The maximum nesting of groups and arguments.
 const MAX_DEPTH: usize = 32;
@@ -30,13 +30,13 @@ pub fn negated(relation: &str) -> Option<&'static str> {
     lookup(NEGATIONS, relation)
 }
 
-/// The role of an atom, which decides the spaces around it.
+/// The role of a symbol or group in a formula, which decides the spaces around it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Class {
     Ordinary,
     Relation,
     Operator,
-    /// A function name or a large operator.
+    /// A function name such as `sin`, or a large operator such as `∑`.
     Function,
     Opening,
     Punctuation,
@@ -90,7 +90,7 @@ impl<'a> Parser<'a> {
             if !self.eat("\\\\") {
                 return Some(rows);
             }
-            // Extra space between rows, as in `\\[2pt]`.
+            // Skip the optional row spacing, such as the `[2pt]` in `\\[2pt]`.
             if let Some((length, rest)) = self.rest.strip_prefix('[').and_then(|rest| rest.split_once(']'))
                 && ["pt", "em", "ex", "mm", "cm"].iter().any(|unit| length.ends_with(unit))
             {
@@ -124,7 +124,8 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Parses a character, a group or a command. A command that only affects the layout gives no atom.
+    /// Parses a character, a `{…}` group or a command. Returns an empty list for a command that only affects the
+    /// layout, such as `\displaystyle`.
     fn atom(&mut self) -> Option<Vec<Atom>> {
         self.rest = self.rest.trim_start();
         let c = self.rest.chars().next().filter(|_| self.depth < MAX_DEPTH)?;
@@ -132,7 +133,7 @@ impl<'a> Parser<'a> {
         self.depth += 1;
         let one = |text: &str, class| Some(vec![Atom::text(text, class)]);
         let atoms = match c {
-            // A decimal comma or a thousands separator.
+            // `{,}` is how LaTeX writes a decimal comma or a thousands separator.
             '{' if self.eat(",}") => one(",", Class::Ordinary),
             '{' => self.group(),
             '\\' => self.command(),
@@ -164,7 +165,7 @@ impl<'a> Parser<'a> {
         self.eat("}").then_some(atoms)
     }
 
-    /// Parses the argument of a command or a script.
+    /// Parses a command's argument, a subscript or a superscript.
     fn argument(&mut self) -> Option<String> {
         self.atom().map(|atoms| write(&atoms))
     }
@@ -323,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn converts_symbols() {
+    fn latex_symbols_become_unicode() {
         check(&[
             ("2*3*4", "2 ∗ 3 ∗ 4"),
             ("f(n) = n^2\n- 7n\n+ 9", "f(n) = n² − 7n + 9"),
@@ -377,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn converts_environments() {
+    fn matrices_cases_and_aligned_equations_are_converted() {
         check(&[
             (r"\begin{pmatrix} 1 & -2 \\ 3 & 4 \end{pmatrix}", "(1, −2; 3, 4)"),
             (r"\begin{aligned} a &= b \\[2pt] &= c \\ \end{aligned}", "a = b\n= c"),

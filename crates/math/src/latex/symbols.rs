@@ -1,4 +1,5 @@
-//! The characters that LaTeX's commands stand for. Each table lists names and values, separated by spaces.
+//! Tables that map LaTeX commands to Unicode characters. Each table is a string of alternating names and values,
+//! separated by spaces, such as `"le ≤ ge ≥"`.
 
 /// Relations, which get a space on each side.
 pub const RELATIONS: &str = "le ≤ leq ≤ leqslant ≤ ge ≥ geq ≥ geqslant ≥ ne ≠ neq ≠ lt < gt > ll ≪ gg ≫ approx ≈ \
@@ -14,7 +15,7 @@ pub const RELATIONS: &str = "le ≤ leq ≤ leqslant ≤ ge ≥ geq ≥ geqslant
 pub const OPERATORS: &str = "pm ± mp ∓ times × div ÷ cdot ⋅ ast ∗ star ⋆ circ ∘ bullet ∙ oplus ⊕ ominus ⊖ otimes ⊗ \
     odot ⊙ cup ∪ cap ∩ sqcup ⊔ sqcap ⊓ uplus ⊎ setminus ∖ land ∧ wedge ∧ lor ∨ vee ∨ bowtie ⋈ diamond ⋄";
 
-/// Operators that take limits.
+/// Operators that can have a lower and an upper limit, such as sums and integrals.
 pub const LARGE_OPERATORS: &str = "sum ∑ prod ∏ coprod ∐ int ∫ iint ∬ iiint ∭ oint ∮ bigcup ⋃ bigcap ⋂ bigvee ⋁ \
     bigwedge ⋀ bigoplus ⨁ bigotimes ⨂";
 
@@ -41,7 +42,7 @@ pub fn lookup(table: &'static str, name: &str) -> Option<&'static str> {
     std::iter::from_fn(|| Some((words.next()?, words.next()?))).find(|(key, _)| *key == name).map(|(_, value)| value)
 }
 
-/// Returns `letter` in the alphabet that a command such as `mathbb` selects.
+/// Returns `letter` in the style of a LaTeX font command. For example, `mathbb` turns `R` into `ℝ`.
 pub fn styled(command: &str, letter: char) -> Option<char> {
     // Each alphabet is a range of code points, but letters that Unicode had already encoded, such as ℝ, are missing
     // from the range. `older` lists those letters.
