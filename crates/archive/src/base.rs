@@ -9,17 +9,19 @@ use serde_json::Value;
 use crate::merge::is_set_after_creation;
 use crate::parts::{Kind, Part, PartId, Parts};
 
-/// The name of a special entry, which stores the last applied git commit in its `id`. No part can have this name.
+/// The name of the base entry whose `id` holds the last applied git commit. Every other entry is named after a course
+/// part, as in `assignment:hw1`, so the names can't collide.
 const COMMIT: &str = "commit";
-/// The name of a marker field. An entry has this field if its part was pulled but never applied. No real field has this
-/// name.
+/// The name of a marker field in a base entry. It means that the course part was pulled from the server into a folder,
+/// but was never applied from a folder. No real field has this name.
 const ONLY_PULLED: &str = "only pulled";
 const DIGEST_BYTES: usize = 16;
 
 /// The server's ids of a course's parts. A rubric, quiz, checker or extension has the id of its assignment.
 pub type Ids = BTreeMap<PartId, String>;
 
-/// The base of a course.
+/// A digest of each field of a course, as of the last time that its folder was applied to the server. This is the
+/// common ancestor in the three-way merge of the folder and the server's course.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Base {
     entries: BTreeMap<String, BaseEntry>,
@@ -88,7 +90,8 @@ impl Base {
         })
     }
 
-    /// Returns true if an earlier apply started creating the part, but didn't finish.
+    /// Returns true if an earlier attempt to apply the folder started creating this part on the server, but didn't
+    /// finish.
     pub fn is_pending(&self, id: &PartId) -> bool {
         self.get(id).is_some_and(|entry| entry.pending)
     }
@@ -104,7 +107,8 @@ impl Base {
             .insert(COMMIT.into(), BaseEntry { name: COMMIT.into(), id: commit.into(), ..BaseEntry::default() });
     }
 
-    /// Forgets the parts that somebody deleted and then created again under the same key.
+    /// Removes the entries whose recorded server id differs from the current one in `ids`. The id changes when somebody
+    /// deletes a part and creates a new one with the same key.
     pub fn forget_replaced(&mut self, ids: &Ids) {
         for (part, id) in ids {
             if self.get(part).is_some_and(|entry| !entry.id.is_empty() && entry.id != *id) {
@@ -113,8 +117,9 @@ impl Base {
         }
     }
 
-    /// Marks the parts that are about to be created as pending. These are in `target` but not in `live`. If this apply
-    /// is interrupted, the mark lets the next one finish creating them.
+    /// Call this before applying a folder. It marks as pending each part that will be created, because it is in
+    /// `target` (the intended course) but not in `live` (the server's course). If this run is interrupted, the next run
+    /// then knows to finish creating those parts.
     pub fn begin(&mut self, target: &Parts, live: &Parts) {
         let live = live.by_id();
         for (part, position) in with_positions(target) {
@@ -142,7 +147,8 @@ impl Base {
                     _ if current.get(name) == value || written.is_some_and(|it| it.get(name) == value) => digest(value),
                     Some(old) => recorded(old, name),
                     None if part.id.kind.is_single() => None,
-                    // Record an empty digest. It matches no value, so the field stays in conflict.
+                    // The folder and the server disagree, and there is no earlier digest to keep. Record an empty
+                    // digest, which matches no value, so that the field stays in conflict.
                     None => Some(Vec::new()),
                 };
                 Some(BaseField { name: name.into(), digest: digest? })

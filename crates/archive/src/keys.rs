@@ -1,4 +1,5 @@
-//! Finds keys for modules, questions and announcements, which have no slugs on the server.
+//! Assigns keys, such as `week-1`, to modules, questions and announcements. A course folder needs keys to identify
+//! them, because they have no slugs on the server.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +12,7 @@ use crate::parts::{Kind, PartId};
 
 /// The maximum length of a slug or key.
 pub(crate) const MAX_SLUG_CHARS: usize = 40;
-/// The maximum length of a generated key, which leaves room for a number.
+/// The maximum length of a generated key, before a suffix such as `-2` is added to make it unique.
 const MAX_GENERATED_CHARS: usize = 32;
 const KINDS: [Kind; 3] = [Kind::Module, Kind::Question, Kind::Announcement];
 
@@ -36,7 +37,8 @@ struct Keyed<'a> {
     key: &'a mut String,
     /// The name, prompt or title.
     label: String,
-    /// The text used to match this part by content when the base has no id for it.
+    /// The text that is compared to pair a part in the folder with one on the server, if no server id is recorded for
+    /// it.
     content: String,
 }
 
@@ -64,7 +66,7 @@ fn keyed(course: &mut Course, kind: Kind) -> Vec<Keyed<'_>> {
     all
 }
 
-/// Generates the keys that are empty.
+/// Generates a key for each module, question and announcement that has none.
 pub(crate) fn generate(course: &mut Course) {
     for kind in KINDS {
         fill(kind, keyed(course, kind), BTreeSet::new());
@@ -88,10 +90,11 @@ fn fill(kind: Kind, parts: Vec<Keyed<'_>>, mut taken: BTreeSet<String>) {
     }
 }
 
-/// Gives the modules, questions and announcements of `live` the keys that they have in `folder`. Both courses must be
-/// normalized.
+/// Gives the modules, questions and announcements of `live` (the server's course) the keys that they have in `folder`.
+/// Both courses must be normalized.
 ///
-/// A part is found by the id in its base, and otherwise by its content. Parts that the folder lacks get unused keys.
+/// Parts are paired by the server id recorded in `base`, or else by their content. Parts that exist only on the server
+/// get unused keys.
 pub fn match_keys(live: &mut Course, ids: &ServerIds, folder: &Course, base: &Base) {
     let mut folder = folder.clone();
     for kind in KINDS {
@@ -101,8 +104,8 @@ pub fn match_keys(live: &mut Course, ids: &ServerIds, folder: &Course, base: &Ba
             *part.key = keys_by_id.get(id.as_str()).copied().unwrap_or_default().into();
         }
         let mut taken: BTreeSet<String> = parts.iter().map(|part| part.key.clone()).collect();
-        // Match by content first, then by label alone. The second pass is only for parts that an interrupted run
-        // created, because the server may have rewritten their content.
+        // Match by content first, then by name, prompt or title alone. The second pass is only for parts created by an
+        // interrupted attempt to apply the folder, because the server may have rewritten their content.
         for by_label in [false, true] {
             for it in &wanted {
                 if taken.contains(it.key.as_str())
@@ -139,20 +142,20 @@ mod tests {
     }
 
     #[test]
-    fn slugifies_text() {
+    fn slugs_are_short_lowercase_ascii() {
         assert_eq!(["Übung 1: Größe", "--", "第一週"].map(slugify), ["ubung-1-grosse", "", ""]);
         assert_eq!(slugify(&"a ".repeat(50)).len(), MAX_SLUG_CHARS - 1);
     }
 
     #[test]
-    fn generates_unique_keys() {
+    fn generated_module_keys_are_unique() {
         let mut course = modules(&[("", "Week"), ("week-2", "Other"), ("", "Week"), ("", "第一週")]);
         generate(&mut course);
         assert_eq!(keys(&course), ["week", "week-2", "week-3", "module"]);
     }
 
     #[test]
-    fn matches_by_id_before_content() {
+    fn modules_are_matched_by_server_id_before_content() {
         let entry = lectern_proto::v1::BaseEntry { name: "module:a".into(), id: "2".into(), ..Default::default() };
         let ids = ServerIds::from([(Kind::Module, vec!["1".into(), "2".into(), "3".into()])]);
         let mut live = modules(&[("", "A"), ("", "Renamed"), ("", "B")]);

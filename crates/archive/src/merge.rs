@@ -1,7 +1,9 @@
-//! Compares a folder and a live course with their base, and merges them field by field.
+//! A field-by-field, three-way merge of a course folder and the course on the server (the live course). Their common
+//! ancestor is the base, which records the folder as it was last applied.
 //!
-//! [`compare`] lists the differences, and says which side made each. [`merge`] builds the course that has the folder's
-//! value for some of them, and the server's value for the rest. Applying and pulling differ only in that choice.
+//! [`compare`] lists the differences, and says which side made each. [`merge`] takes the folder's value for the
+//! differences that the caller selects, and the server's value for the rest. Applying and pulling differ only in which
+//! differences they select.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,34 +13,34 @@ use serde_json::Value;
 use crate::base::{Base, digest, field_names, recorded, recorded_names, was_applied, with_positions};
 use crate::parts::{Kind, Part, PartId, Parts};
 
-/// The field of the course that stands for the order of its modules.
+/// The name of the pseudo-field under which a difference in the order of a course's modules is reported.
 pub const MODULE_ORDER: &str = "module order";
-/// The name of a module's pseudo-field for the order of its materials. The course has this field too, for the materials
-/// outside of modules.
+/// The name of the pseudo-field under which a difference in the order of materials is reported. It belongs to their
+/// module, or to the course if they are in no module.
 pub const MATERIAL_ORDER: &str = "material order";
 
-/// The field of an announcement that the server sets.
+/// The field with an announcement's posting time. The server sets it, so it never counts as an edit.
 const POSTED_AT: &str = "posted_at";
 
-/// The side that has changed since the base.
+/// Which side has changed since the folder was last applied: the folder, the server or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Side {
     /// Only the folder has changed.
     Folder,
     /// Only the course on the server has changed.
     Server,
-    /// Both have changed, or there is no base. This is a conflict.
+    /// A conflict: both sides have changed, or no earlier value is recorded that would show which one did.
     Both,
 }
 
-/// How the folder and the live course differ in a part.
+/// How one part of a course, such as an assignment, differs between the folder and the server.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Detail {
     /// The server lacks the part.
     OnlyInFolder,
     /// The folder lacks the part.
     OnlyOnServer,
-    /// The folder has dropped a question, and the server has archived it. Questions can't be deleted.
+    /// A question was removed from the folder, and is archived on the server. The server never deletes questions.
     Archived,
     /// A field has different values.
     Field {
@@ -72,7 +74,7 @@ impl Difference {
     }
 }
 
-/// Everything that a comparison needs besides the two courses.
+/// Records what was applied and pulled earlier, so that `compare` can tell whether the folder or the server changed.
 #[derive(Clone, Copy)]
 pub struct History<'a> {
     /// The state that was last applied.
@@ -85,14 +87,15 @@ pub struct History<'a> {
 }
 
 impl History<'_> {
-    /// Returns true if each field of a folder's part has its base value, or a value that the folder has pulled.
+    /// Returns true if the user hasn't edited this part in the folder: each field has the value that was last applied
+    /// or pulled. Ignores the fields in `self.initial`.
     fn is_unchanged(&self, part: &Part, entry: &BaseEntry) -> bool {
         part.fields.keys().chain(recorded_names(entry)).all(|name| {
             self.is_known_value(part, entry, name) || self.initial.contains(&(part.id.clone(), name.clone()))
         })
     }
 
-    /// Returns true if a field has its base value, or a value that the folder has pulled.
+    /// Returns true if a field has the value that was last applied to the server, or last pulled from it.
     fn is_known_value(&self, part: &Part, entry: &BaseEntry, name: &str) -> bool {
         let (value, applied) = (part.get(name), recorded(entry, name));
         name == POSTED_AT
@@ -108,13 +111,14 @@ impl History<'_> {
 
     fn side_of_field(&self, id: &PartId, name: &str, folder: &Value, server: &Value) -> Side {
         let base = match self.base.get(id) {
-            // An interrupted run created the part but didn't get to set this field. If the server does have a value,
-            // the run or a user has set it, so it is compared as usual.
+            // Applying the folder was interrupted after creating this part but before setting this field, so the
+            // folder's value still has to be applied. A field that is already set on the server, whether by that run or
+            // by a user, is compared as usual.
             Some(entry) if entry.pending && is_set_after_creation(id.kind, name) && is_unset(server) => {
                 return Side::Folder;
             }
             Some(entry) => recorded(entry, name),
-            // Every course starts with empty settings and an empty policy.
+            // Every course starts with empty settings and an empty policy, so use "unset" as the common ancestor.
             None if id.kind.is_single() => None,
             None => return Side::Both,
         };
@@ -128,7 +132,8 @@ impl History<'_> {
         }
     }
 
-    /// Compares the order of the parts that both lists have.
+    /// Compares the order of modules or materials in the folder (`order`) and on the server. Ignores those that exist
+    /// on only one side.
     fn compare_order(&self, order: &Order<'_>, server: &[&str]) -> Option<Difference> {
         let (ours, theirs) = (common(&order.keys, server), common(server, &order.keys));
         if ours == theirs {
@@ -155,7 +160,8 @@ impl History<'_> {
     }
 }
 
-/// Returns true if a new part gets this field in a later call than the one that creates the part.
+/// Returns true if this field is set by a second request after its part is created. For example, an assignment is
+/// created first and published later.
 pub fn is_set_after_creation(kind: Kind, field: &str) -> bool {
     matches!(
         (kind, field),
@@ -165,7 +171,7 @@ pub fn is_set_after_creation(kind: Kind, field: &str) -> bool {
     )
 }
 
-/// Returns true if a field that is set after creation still has the value that its part is created with.
+/// Returns true for null and `"0"`, the initial values of the fields listed in `is_set_after_creation`.
 fn is_unset(value: &Value) -> bool {
     value.is_null() || value.as_str() == Some("0")
 }
@@ -198,7 +204,7 @@ fn orders(parts: &Parts) -> Vec<Order<'_>> {
     orders
 }
 
-/// Returns the keys of the list in `orders` that corresponds to `order`.
+/// Finds the list in `orders` with the same owner and field as `order`, and returns its keys.
 fn same_list<'a>(orders: &[Order<'a>], order: &Order<'_>) -> Vec<&'a str> {
     let found = orders.iter().find(|it| it.owner == order.owner && it.field == order.field);
     found.map(|it| it.keys.clone()).unwrap_or_default()
@@ -209,21 +215,21 @@ fn fingerprint(id: &PartId, field: &str, value: &Value) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..32].to_owned()
 }
 
-/// Returns the fingerprint of a field's value. The hash includes the field's `base`, so the fingerprint stops matching
-/// once a new value is applied.
+/// Returns the fingerprint of a field's value. The hash includes `base`, the digest of the last applied value, so the
+/// fingerprint stops matching once a new value is applied.
 fn field_fingerprint(id: &PartId, field: &str, base: Option<&[u8]>, value: &Value) -> String {
     fingerprint(id, &format!("{field}\n{base:?}"), value)
 }
 
-/// Returns the prefix under which a part's pulled position is stored. The prefix hashes the part's position in the
-/// base, so it stops matching when that position changes.
+/// Returns the `HASH:` prefix of the `HASH:POSITION` string that records a module's or material's position at the last
+/// pull. The hash includes the last applied position, so it stops matching once a new position is applied.
 fn position_prefix(id: &PartId, base: &Base) -> String {
     let applied = base.get(id).map_or(0, |entry| entry.position);
     format!("{}:", fingerprint(id, "position", &Value::from(applied)))
 }
 
-/// Returns a fingerprint of each value of a live course that differs from the base, and the position of each module
-/// and material.
+/// Returns the strings to save after a pull, for `History::pulled`: a hash of each server value that differs from the
+/// last applied one, and the position of each module and material.
 pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
     let mut all = BTreeSet::new();
     for (part, position) in with_positions(live) {
@@ -241,8 +247,9 @@ pub fn fingerprints(live: &Parts, base: &Base) -> BTreeSet<String> {
     all
 }
 
-/// Copies the `initial` fields from `live` into `folder`, for the parts that already exist. These fields only take
-/// effect when a part is created.
+/// Copies the fields listed in `initial` from the server's course (`live`) into `folder`, so that they don't show up as
+/// differences. These fields, such as relative dates, only take effect when a part is created. Also copies the posting
+/// time of announcements.
 pub fn settle(folder: &mut Parts, live: &Parts, initial: &BTreeSet<(PartId, String)>) {
     let live = live.by_id();
     for part in &mut folder.0 {
@@ -293,12 +300,12 @@ pub fn compare(folder: &Parts, live: &Parts, history: History<'_>) -> Vec<Differ
     differences
 }
 
-/// Returns true if each field of a live part has its base value, or a value that the folder has pulled.
+/// Returns true if each field of a part on the server still has the value that was last applied or pulled.
 fn is_known(part: &Part, entry: &BaseEntry, history: History<'_>) -> bool {
     part.fields.keys().chain(recorded_names(entry)).all(|name| history.is_known_value(part, entry, name))
 }
 
-/// Returns the live course, changed to agree with the folder in the given differences.
+/// Returns a copy of the server's course (`live`), with the folder's version of each difference in `from_folder`.
 pub fn merge(folder: &Parts, live: &Parts, from_folder: &[&Difference]) -> Parts {
     let in_folder = folder.by_id();
     let mut parts: BTreeMap<PartId, Part> = live.0.iter().map(|part| (part.id.clone(), part.clone())).collect();
@@ -336,7 +343,8 @@ pub fn merge(folder: &Parts, live: &Parts, from_folder: &[&Difference]) -> Parts
     Parts(merged)
 }
 
-/// Returns `primary` with the additional keys of `secondary`. Each goes after its predecessor in `secondary`.
+/// Returns `primary` plus the keys that only `secondary` has. Each is inserted after the key that precedes it in
+/// `secondary`. For example, `[b, a]` and `[a, b, c]` give `[b, c, a]`.
 fn weave<'a>(primary: &[&'a str], secondary: &[&'a str]) -> Vec<&'a str> {
     let mut keys = primary.to_vec();
     let position = |keys: &[&str], key: &str| keys.iter().position(|it| *it == key);

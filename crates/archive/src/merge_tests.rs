@@ -35,7 +35,7 @@ fn original() -> Parts {
     edited(|_| {})
 }
 
-/// Returns the base after the original course was applied.
+/// Returns the merge base that results from applying the unedited test course.
 fn applied() -> Base {
     let (mut base, parts) = (Base::default(), original());
     base.record(&parts, Some(&parts), &parts, &Ids::new());
@@ -50,14 +50,14 @@ fn sides(folder: &Parts, live: &Parts, base: &Base) -> Vec<(Kind, Side)> {
     differences(folder, live, base).iter().map(|it| (it.part.kind, it.side)).collect()
 }
 
-/// Merges the changes of both sides.
+/// Returns the course with both the folder's and the server's changes.
 fn merged(folder: &Parts, live: &Parts) -> Parts {
     let differences = differences(folder, live, &applied());
     merge(folder, live, &differences.iter().filter(|it| it.side == Side::Folder).collect::<Vec<_>>())
 }
 
 #[test]
-fn detects_changed_side_for_every_kind() {
+fn edits_are_attributed_to_folder_server_or_both() {
     let (original, base) = (original(), applied());
     for (kind, edit) in EDITS {
         let [one, two] = [1, 2].map(|number| edited(|course| edit(course, number)));
@@ -70,7 +70,7 @@ fn detects_changed_side_for_every_kind() {
 }
 
 #[test]
-fn merges_different_fields_of_one_part() {
+fn edits_to_different_assignment_fields_are_merged() {
     let title: fn(&mut Course) = |it| it.assignments[0].title = "New".into();
     let due: fn(&mut Course) = |it| it.assignments[0].due_at = None;
     let both = edited(|it| {
@@ -81,7 +81,7 @@ fn merges_different_fields_of_one_part() {
 }
 
 #[test]
-fn tells_additions_from_removals() {
+fn comparison_distinguishes_additions_from_removals() {
     let (original, base) = (original(), applied());
     let without = edited(|it| it.announcements.clear());
     let changed = edited(|it| it.announcements[0].title = "Changed".into());
@@ -95,7 +95,7 @@ fn tells_additions_from_removals() {
 }
 
 #[test]
-fn merges_order_of_materials() {
+fn reordered_and_added_materials_are_merged() {
     let swapped = edited(|it| it.materials.swap(2, 3));
     let added = edited(|it| {
         let new = crate::kinds::Material { slug: "new".into(), ..it.materials[2].clone() };
@@ -107,14 +107,15 @@ fn merges_order_of_materials() {
 }
 
 #[test]
-fn new_module_keeps_its_place() {
+fn new_module_keeps_its_position_after_merge() {
     let folder = edited(|it| it.modules.insert(1, Module { key: "new".into(), name: "New".into(), release_at: None }));
     assert_eq!(merged(&folder, &original()).keys(Kind::Module), ["week-1", "new", "hidden"]);
 }
 
-/// An interrupted run leaves a new assignment unpublished. That must not look like the staff hid it.
+/// If applying a folder is interrupted, a new assignment may be left unpublished. The next run must publish it, and not
+/// assume that the staff unpublished it.
 #[test]
-fn finishes_pending_parts() {
+fn half_created_assignment_is_finished_by_next_run() {
     let (folder, mut base) = (original(), Base::default());
     let live = edited(|it| it.assignments[0].published = false);
     base.begin(&folder, &Parts::default());
@@ -126,7 +127,7 @@ fn finishes_pending_parts() {
 }
 
 #[test]
-fn server_change_survives_repeated_applies() {
+fn reapplying_folder_keeps_change_made_on_server() {
     let (folder, live, mut base) = (original(), edited(|it| it.assignments[0].due_at = None), applied());
     base.record(&folder, Some(&live), &live, &Ids::new());
     assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Server)]);
@@ -138,11 +139,11 @@ fn editing_pulled_value_does_not_conflict() {
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&live, &base), initial: &initial };
     assert_eq!(compare(&folder, &live, history)[0].side, Side::Folder);
-    // A checkout from before the pull still leaves the server's value alone.
+    // A checkout that still has the value from before the pull must not overwrite the server's value.
     assert_eq!(compare(&original(), &live, history)[0].side, Side::Server);
 }
 
-/// The server may change a pulled value again, or change it back.
+/// After a pull, somebody may change the value on the server again, or revert it. Both count as server changes.
 #[test]
 fn pulled_value_is_not_a_local_edit() {
     let [folder, live] = [1, 2].map(|number| edited(|it| it.groups[0].weight = number));
@@ -153,7 +154,7 @@ fn pulled_value_is_not_a_local_edit() {
 }
 
 #[test]
-fn recreated_part_loses_its_base() {
+fn group_recreated_on_server_loses_its_merge_base() {
     let (parts, mut base) = (original(), Base::default());
     let ids = |id: &str| Ids::from([(PartId::new(Kind::Group, "homework"), id.to_owned())]);
     base.record(&parts, Some(&parts), &parts, &ids("first"));
@@ -162,7 +163,7 @@ fn recreated_part_loses_its_base() {
 }
 
 #[test]
-fn only_applied_parts_can_be_removed() {
+fn folder_can_only_delete_previously_applied_content() {
     let (live, without, mut base) = (original(), edited(|it| it.announcements.clear()), Base::default());
     base.adopt(&live, &live, &Ids::new());
     base.record(&without, Some(&live), &live, &Ids::new());
@@ -173,7 +174,7 @@ fn only_applied_parts_can_be_removed() {
 }
 
 #[test]
-fn pulled_order_is_not_a_local_edit() {
+fn pulled_material_order_is_not_a_local_edit() {
     let (swapped, other) = (edited(|it| it.materials.swap(2, 3)), edited(|it| it.materials.swap(3, 4)));
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&swapped, &base), initial: &initial };
@@ -183,7 +184,7 @@ fn pulled_order_is_not_a_local_edit() {
 }
 
 #[test]
-fn deleting_pulled_part_does_not_conflict() {
+fn deleting_pulled_announcement_on_server_does_not_conflict() {
     let folder = edited(|it| it.announcements[0].title = "Changed".into());
     let (base, initial) = (applied(), BTreeSet::new());
     let history = History { base: &base, pulled: &fingerprints(&folder, &base), initial: &initial };
@@ -191,12 +192,12 @@ fn deleting_pulled_part_does_not_conflict() {
 }
 
 #[test]
-fn server_change_survives_failed_run() {
+fn server_edit_is_kept_after_applying_folder_fails() {
     let (folder, mut base) = (original(), Base::default());
     base.begin(&folder, &Parts::default());
     let live = edited(|it| it.assignments[0].points += 100);
     assert_eq!(sides(&folder, &live, &base), [(Kind::Assignment, Side::Server)]);
-    // The run had published the assignment before it failed.
+    // Simulate a run that published the assignment and then failed. Unpublishing it later is a server change.
     base.record(&folder, None, &folder, &Ids::new());
     let hidden = edited(|it| it.assignments[0].published = false);
     assert_eq!(sides(&folder, &hidden, &base), [(Kind::Assignment, Side::Server)]);

@@ -106,7 +106,7 @@ fn assignment(assignment: &mut Assignment) {
     files(&mut assignment.attachments);
 }
 
-/// Returns the question's points.
+/// Normalizes a question and returns its points, or `None` if it is invalid.
 fn question(item: &mut Item) -> Option<i64> {
     item.archived &= !item.drafted;
     item.practice &= !item.archived && !item.drafted;
@@ -125,7 +125,7 @@ fn question(item: &mut Item) -> Option<i64> {
     Some(points)
 }
 
-/// Returns the quiz's total points. An entry without points gets those of its question.
+/// Normalizes a quiz and returns its total points. A quiz entry with 0 points gets the points of its question.
 fn quiz(quiz: &mut Quiz, question_points: &[i64]) -> Option<i64> {
     let mut settings = quiz.settings().ok()?;
     let mut total = 0_i64;
@@ -142,7 +142,7 @@ fn quiz(quiz: &mut Quiz, question_points: &[i64]) -> Option<i64> {
     Some(total)
 }
 
-/// Returns the rubric's total points.
+/// Normalizes a rubric and returns its total points, or `None` if it is invalid.
 fn criteria(it: &mut Rubric) -> Option<i64> {
     let mut criteria = it.criteria().ok()?;
     for criterion in &mut criteria {

@@ -1,4 +1,5 @@
-//! A course as a flat list of parts. Each part has a key and named fields, so courses can be compared field by field.
+//! Represents a course as a flat list of parts, such as modules, materials and assignments. Each part has a key and
+//! named fields, so courses can be compared field by field.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,12 +11,14 @@ use serde_json::Value;
 use crate::course::Course;
 use crate::kinds::{Comment, Policy, Section, Units};
 
-/// Stands for a quiz's access code, which is never written to a file. Creating the quiz generates a code.
+/// A placeholder for a quiz's access code, because real codes are never written to a file. A real code is generated
+/// when the quiz is created.
 pub const NEW_ACCESS_CODE: &str = "(new)";
 /// The number of hexadecimal digits in the key of a saved comment.
 const COMMENT_KEY_DIGITS: usize = 8;
 
-/// A part's fields, as in the JSON of its struct. A field that has its default value is usually absent.
+/// A course part's fields, obtained by serializing its struct to JSON. A field that has its default value is usually
+/// absent.
 pub type Fields = serde_json::Map<String, Value>;
 
 /// The kinds of parts.
@@ -25,7 +28,7 @@ pub enum Kind {
     Course,
     /// The grading policy, without its allowances.
     Policy,
-    /// An allowance.
+    /// A budget of units that each student can spend, for example on late work or retakes.
     Allowance,
     /// A section.
     Section,
@@ -47,16 +50,16 @@ pub enum Kind {
     Quiz,
     /// An assignment's automatic tests.
     Checker,
-    /// A section's extension. Its key is `ASSIGNMENT/SECTION`.
+    /// An extension on one assignment for a whole section of students. Its key is `ASSIGNMENT/SECTION`.
     Override,
-    /// A shared comment of the graders.
+    /// A saved feedback comment that all graders can reuse.
     Comment,
     /// An announcement.
     Announcement,
 }
 
 impl Kind {
-    /// Returns the kind's name. Bases store these names, so they must not change.
+    /// Returns the kind's name. The cluster stores these names in each course's merge base, so they must not change.
     pub fn name(self) -> &'static str {
         match self {
             Self::Course => "course",
@@ -83,7 +86,7 @@ impl Kind {
         matches!(self, Self::Course | Self::Policy)
     }
 
-    /// Returns the field of the kind's struct that holds the key.
+    /// Returns the name of the struct field that identifies a part of this kind, such as `slug` for an assignment.
     fn key_field(self) -> Option<&'static str> {
         match self {
             Self::Course | Self::Policy | Self::Override | Self::Comment => None,
@@ -95,7 +98,8 @@ impl Kind {
         }
     }
 
-    /// Returns the field of the kind's struct that holds a table. The table's entries become fields of the part.
+    /// Returns the name of the struct field that holds a nested TOML table, such as `item` for a question. That table's
+    /// entries are flattened into the part's fields.
     fn table_field(self) -> Option<&'static str> {
         match self {
             Self::Question => Some("item"),
@@ -126,7 +130,7 @@ impl PartId {
         Self::new(kind, kind.name())
     }
 
-    /// Returns the id of a section's extension.
+    /// Returns the id of the extension that a section of students has on an assignment.
     pub fn of_override(assignment: &str, section: &str) -> Self {
         Self::new(Kind::Override, &format!("{assignment}/{section}"))
     }
@@ -141,7 +145,8 @@ impl PartId {
         format!("{}:{}", self.kind.name(), self.key)
     }
 
-    /// Returns true if `text` is this part's key or name. An extension also matches the key of its assignment.
+    /// Returns true if `text` is this part's key (`hw1`) or full name (`assignment:hw1`). A section's extension also
+    /// matches the key of its assignment.
     pub fn is_named(&self, text: &str) -> bool {
         self.key == text
             || self.name() == text
@@ -184,7 +189,7 @@ impl Part {
         self.get(field).as_str().unwrap_or_default()
     }
 
-    /// Converts one of the structs in `kinds.rs`.
+    /// Creates a part from one of the structs in `kinds.rs`, such as `Assignment`.
     pub(crate) fn new(id: PartId, value: &impl Serialize) -> Result<Self, Fault> {
         let mut fields = match serde_json::to_value(value) {
             Ok(Value::Object(fields)) => fields,
@@ -223,7 +228,8 @@ impl Part {
         serde_json::from_value(Value::Object(fields)).map_err(|error| Fault::new(&id, "", error.to_string()))
     }
 
-    /// Replaces each reference to a question in a quiz. Fails if `convert` doesn't know the question.
+    /// Rewrites each question reference in a quiz with `convert`, for example from a number to a key. Fails if
+    /// `convert` returns `None`.
     fn map_questions(&mut self, convert: impl Fn(&Value) -> Option<Value>) -> Result<(), Fault> {
         let entries = self.fields.get_mut("entry").and_then(Value::as_array_mut);
         for (index, entry) in entries.into_iter().flatten().enumerate() {
@@ -246,7 +252,7 @@ impl Part {
     }
 }
 
-/// A mistake in a part of a course.
+/// A validation error in one part of a course.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// The part that is wrong.

@@ -35,8 +35,8 @@ fn late_rule(options: &[(&str, &str)]) -> LateRule {
     rule
 }
 
-// The literals below have no `..Default::default()`. A new field therefore has to be set here, and the round trip
-// through a folder then fails until the format covers it.
+// The struct literals below deliberately avoid `..Default::default()`, so that a new field must be given a value here.
+// The test that writes this course to a folder and reads it back then fails until the folder format supports the field.
 
 fn about() -> About {
     About {

@@ -48,7 +48,7 @@ impl Replacement {
 
     /// Renames the temporary file over the target.
     pub fn commit(self) -> io::Result<()> {
-        // Unlike `persist`, this also replaces a file that another process is reading on Windows.
+        // Don't use `NamedTempFile::persist`: on Windows, it can't replace a file that another process is reading.
         let mut temporary = self.temporary.into_temp_path();
         lectern_platform::fs::rename(&temporary, &self.path)?;
         temporary.disable_cleanup(true);
@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn replaces_contents_and_mode() {
+    fn writing_replaces_file_contents_and_permissions() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("key");
         write(&path, b"old contents", 0o644).unwrap();

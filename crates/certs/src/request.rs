@@ -10,7 +10,7 @@ pub fn generate_key() -> Result<String, CertsError> {
     Ok(KeyPair::generate()?.serialize_pem())
 }
 
-/// A request whose signature has been verified. Its sender therefore has the private key.
+/// A certificate signing request with a verified signature, which proves that its creator has the private key.
 #[derive(Clone, Debug)]
 pub struct SigningRequest(pub(crate) PublicKey);
 
@@ -41,7 +41,7 @@ mod tests {
     use crate::{Authority, ValidityPeriod};
 
     #[test]
-    fn rejects_damaged_request() {
+    fn damaged_signing_request_is_rejected() {
         let mut der = SigningRequest::encode(&generate_key().unwrap()).unwrap();
         assert!(SigningRequest::decode(&der).is_ok());
         *der.last_mut().unwrap() ^= 1;
@@ -49,7 +49,7 @@ mod tests {
     }
 
     #[test]
-    fn requested_extensions_are_ignored() {
+    fn x509_extensions_in_signing_request_are_ignored() {
         let mut params = CertificateParams::default();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         params.subject_alt_names.push(SanType::URI("lectern://c/node/1".try_into().unwrap()));

@@ -1,10 +1,10 @@
-//! Words for attendance, shared by the subcommands and the screens.
+//! Formats attendance as text, for both the command line and the terminal UI.
 
 use lectern_proto::v1;
 
 use crate::text;
 
-/// Formats a room code in two groups, such as `482 913`.
+/// Formats the code that students type to check in to a class, in two groups such as `482 913`.
 pub fn format_code(code: &str) -> String {
     code.split_at_checked(3).map_or_else(|| code.to_owned(), |(first, last)| format!("{first} {last}"))
 }
@@ -39,7 +39,7 @@ pub fn note(row: &v1::AttendanceRow) -> String {
     row.by_code.then(|| "code".to_owned()).into_iter().chain(guest).collect::<Vec<_>>().join(", ")
 }
 
-/// Counts the students, such as `12 present, 2 absent, 3 not marked`.
+/// Summarizes a class's attendance, such as `12 present, 2 absent, 3 not marked`.
 pub fn summary<'a>(rows: impl Iterator<Item = &'a v1::AttendanceRow>) -> String {
     let states: Vec<&str> = rows.map(state).collect();
     let count = |wanted: &str| states.iter().filter(|state| **state == wanted).count();

@@ -9,12 +9,12 @@ use crate::{format, json, text};
 
 /// What is shown in place of a value that cannot be calculated.
 pub const NOT_CALCULABLE: &str = "cannot be calculated";
-/// The maximum number of open assignments that are listed by name.
+/// The maximum number of assignments named under "Open work" when a course grade is explained.
 const MAX_LISTED: usize = 12;
 /// The maximum number of score ranges that `outlook` lists.
 const MAX_RANGES: usize = 16;
 
-/// A line of an explanation.
+/// One line in the explanation of a course grade.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
     /// The number of spaces before the text.
@@ -30,11 +30,11 @@ pub struct Line {
 pub enum LineKind {
     /// The start of a section.
     Heading,
-    /// A fact.
+    /// Ordinary text.
     Plain,
     /// A detail of the line above.
     Detail,
-    /// A condition in the given state.
+    /// A condition for reaching a grade, with whether the student meets it.
     Condition(ConditionState),
 }
 
@@ -44,7 +44,7 @@ pub fn current_grade(total: &v1::CourseTotal) -> String {
     with_label(number(total, total.current, points), &total.current_level)
 }
 
-/// Formats the final grade. A grade that the staff set takes precedence.
+/// Formats the final course grade. If the staff have overridden the calculated grade, shows their override.
 pub fn final_grade(total: &v1::CourseTotal) -> String {
     if !total.override_label.is_empty() {
         return text::clean(&total.override_label);
@@ -73,7 +73,7 @@ fn with_label(number: Option<String>, label: &str) -> String {
     }
 }
 
-/// Formats ten-thousandths with at most two decimals.
+/// Formats a value given in ten-thousandths of a point, rounded to at most two decimals: 12345 becomes `1.23`.
 pub fn rounded(value: i64) -> String {
     const HUNDREDTH: i64 = POINT / 100;
     text::points(value.saturating_add(HUNDREDTH / 2).div_euclid(HUNDREDTH) * HUNDREDTH)
@@ -87,7 +87,8 @@ fn value(value: Option<&v1::CalculatedValue>) -> String {
     }
 }
 
-/// Explains a course grade: the grade, its conditions, the next grade, the groups and the columns.
+/// Explains a course grade. Lists the grade, the conditions for it and for the next better grade, the remaining work,
+/// the calculated gradebook columns and the assignment groups.
 pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     let total = explanation.total.clone().unwrap_or_default();
     let is_open = !explanation.open.is_empty();
@@ -130,7 +131,7 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     lines.0
 }
 
-/// Formats an explanation for a subcommand.
+/// Explains a course grade in plain, indented text for the command line.
 pub fn explain_as_text(explanation: &v1::ExplainCourseGradeResponse) -> String {
     let lines = explain(explanation).into_iter().map(|line| format!("{}{}", " ".repeat(line.indent), line.text));
     lines.collect::<Vec<_>>().join("\n")
@@ -230,7 +231,7 @@ fn outlook(ranges: &[v1::GradeRange]) -> Option<String> {
     Some(format!("With the same score on all of it: {}.", shown.join(", ")))
 }
 
-/// Says whether a student is admitted to an assignment, and what is missing if not.
+/// Says whether a student is admitted to an assignment that has a prerequisite. If not, lists the unmet conditions.
 pub fn admission(admission: &v1::Admission) -> String {
     match (admission.admitted, admission.waived) {
         (true, true) => "admitted by the staff".into(),
@@ -262,13 +263,13 @@ fn condition_json(it: &v1::ExplainedCondition) -> Value {
     })
 }
 
-/// Converts an admission to JSON.
+/// Converts the result of checking an assignment's prerequisite to JSON.
 pub fn admission_json(admission: &v1::Admission) -> Value {
     let conditions: Vec<Value> = admission.conditions.iter().map(condition_json).collect();
     json!({"admitted": admission.admitted, "waived": admission.waived, "conditions": conditions})
 }
 
-/// Converts an explanation to JSON.
+/// Converts the explanation of a course grade to JSON.
 pub fn explanation_json(explanation: &v1::ExplainCourseGradeResponse) -> Value {
     let row = |row: &v1::ExplainedRow| json!({"label": row.label, "conditions": row.conditions.iter().map(condition_json).collect::<Vec<_>>()});
     let column = |column: &v1::ExplainedColumn| {
@@ -297,7 +298,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn formats_each_kind_of_total() {
+    fn final_grade_shows_percent_score_points_or_error() {
         let percent = v1::CourseTotal { r#final: Some(8_750), final_level: "B+".into(), ..Default::default() };
         assert_eq!(final_grade(&percent), "87.5 % (B+)");
         assert_eq!(final_grade(&v1::CourseTotal { is_score: true, ..percent.clone() }), "87.5 (B+)");

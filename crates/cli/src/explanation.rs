@@ -12,7 +12,8 @@ const HOUR_SECONDS: u32 = 3_600;
 /// The name of the allowance that holds a course's late days.
 const LATE_DAYS: &str = "late-days";
 
-/// Fetches the explanations of a student's scores. An empty `user` is the caller, and an empty `assignment` means all.
+/// Fetches the explanations of a student's scores. An empty `user` means the signed-in user, and an empty `assignment`
+/// means all assignments.
 pub async fn fetch(course: &str, assignment: &str, user: &str, session: &Session) -> Result<Vec<v1::ScoreExplanation>> {
     let request = v1::ExplainScoresRequest { course: course.into(), assignment: assignment.into(), user: user.into() };
     Ok(session.call(request).await?.scores)
@@ -48,8 +49,8 @@ pub fn to_json(explanation: &v1::ScoreExplanation) -> Value {
     })
 }
 
-/// Joins the steps into sentences. The lateness and its consequences form one sentence, such as `2 days late: 1 late
-/// day used, 1 day at 10 %`.
+/// Describes each step of a score's calculation in a sentence. Lateness and its consequences share one sentence, such
+/// as `2 days late: 1 late day used, 1 day at 10 %`.
 pub fn describe(explanation: &v1::ScoreExplanation) -> String {
     let mut sentences: Vec<String> = Vec::new();
     let mut previous = Kind::Unspecified;
@@ -200,14 +201,14 @@ mod tests {
     }
 
     #[test]
-    fn explains_frozen_grade() {
+    fn frozen_grade_explanation_includes_score_under_current_rules() {
         let steps = [step(Kind::Tests, 90, 0), step(Kind::Deducted, 5, 0), step(Kind::Frozen, 70, 1)];
         let expected = "90 from the tests. 5 deducted. This grade is frozen; the current rules would give 70.";
         assert_eq!(sentences(&steps), expected);
     }
 
     #[test]
-    fn skips_unknown_steps() {
+    fn score_explanation_skips_steps_of_unknown_kind() {
         assert_eq!(
             sentences(&[v1::ScoreStep { kind: 99, ..Default::default() }, step(Kind::Result, 7, 0)]),
             "7 of 100."

@@ -1,7 +1,8 @@
-//! Converts assignments, including the dates and points of quizzes and graded discussions.
+//! Converts Canvas assignments, including the dates and points of quizzes and graded discussions.
 //!
-//! A course export has `assignment_settings.xml` and a page with the description. Canvas Commons has the standard's
-//! `assignment.xml`, with the same settings as an extension.
+//! Assignments come in two formats. A course export has `assignment_settings.xml` and an HTML page with the
+//! description. A download from Canvas Commons has a Common Cartridge `assignment.xml`, with the same settings inside
+//! its `extensions` element.
 
 use std::collections::{BTreeSet, HashMap};
 use std::io::{Read, Seek};
@@ -15,7 +16,7 @@ use super::materials::with_attachments;
 use super::values::{self, flag};
 use crate::{Assignment, Group, NEVER, Result, TeamSet};
 
-/// The settings that Lectern has no equivalent for.
+/// The Canvas assignment settings that Lectern has no equivalent for, as (XML element, description for the user).
 const UNSUPPORTED: [(&str, &str); 4] = [
     ("peer_reviews", "peer reviews"),
     ("moderated_grading", "moderated grading"),
@@ -23,10 +24,10 @@ const UNSUPPORTED: [(&str, &str); 4] = [
     ("grade_group_students_individually", "the setting to grade team members individually"),
 ];
 
-/// An assignment, a quiz or a graded discussion that becomes an assignment.
+/// A Canvas assignment, quiz or graded discussion. Each of these becomes a Lectern assignment.
 pub(super) struct Task {
     pub slug: String,
-    /// Canvas's `assignment` element, or the `quiz` element of a quiz that has none.
+    /// Canvas's `assignment` XML element. For a quiz without that element, this is the `quiz` element.
     pub settings: Element,
     html: String,
     pub kind: TaskKind,
@@ -122,7 +123,7 @@ impl<R: Read + Seek> Converter<R> {
         Ok(())
     }
 
-    /// Converts the settings that all kinds of tasks have.
+    /// Converts the settings that assignments, quizzes and graded discussions share, such as title, points and dates.
     fn convert_task(&mut self, index: usize, settings: &Element, subject: &str) -> Assignment {
         let title = values::title(settings.value("title"), "Untitled");
         let html = std::mem::take(&mut self.tasks[index].html);
@@ -172,7 +173,7 @@ impl<R: Read + Seek> Converter<R> {
         assignment
     }
 
-    /// Converts what students submit, and who submits together.
+    /// Converts an assignment's submission types, allowed file extensions and team set.
     fn convert_submission(&mut self, settings: &Element, subject: &str, assignment: &mut Assignment) {
         let mut types = BTreeSet::new();
         for name in settings.value("submission_types").split(',') {
@@ -213,7 +214,9 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Keeps an assignment out of the course grade. `group` is the group for such assignments, once there is one.
+    /// Keeps an assignment out of the course grade by moving it to a "Not counted" group with zero weight. That group
+    /// is created on first use, and `group` caches its slug. If the course has no weighted groups, the assignment is
+    /// unpublished instead.
     fn exclude_from_grade(&mut self, assignment: &mut Assignment, group: &mut Option<String>, subject: &str) {
         if self.course.groups.iter().all(|group| group.weight == 0) {
             assignment.published = false;

@@ -1,4 +1,5 @@
-//! Reads the files of an untrusted cartridge, within limits. Paths are only used to look files up in the zip.
+//! Reads a Canvas export, which is a zip file in the IMS Common Cartridge format. The zip is untrusted, so sizes and
+//! file counts are limited, and its paths are only used to look up its own entries.
 
 use std::collections::{BTreeMap, HashMap};
 use std::io::{Read, Seek};
@@ -17,12 +18,12 @@ const MAX_FILES: usize = 100_000;
 const MAX_BYTES: u64 = 50 << 30;
 /// The maximum size of a page or an XML file.
 const MAX_TEXT_BYTES: u64 = 16 << 20;
-/// The maximum size of all pages and XML files. A file counts each time that it is read.
+/// The maximum combined size of all pages and XML files. A file that is read twice counts twice.
 const MAX_TOTAL_TEXT_BYTES: u64 = 256 << 20;
 /// The maximum number of elements in all XML files, not counting questions.
 const MAX_ELEMENTS: usize = 2_000_000;
 
-/// An open export.
+/// The opened zip file of a Canvas export.
 pub(super) struct Cartridge<R> {
     zip: ZipArchive<R>,
     /// The files by their path, relative to the manifest.
@@ -43,9 +44,9 @@ pub(super) struct Resource {
     pub kind: String,
     /// The paths of its files, the main one first.
     pub files: Vec<String>,
-    /// The identifiers of the resources that belong to it.
+    /// The identifiers of the resources that this one depends on, such as the one with a quiz's settings.
     pub dependencies: Vec<String>,
-    /// True if this resource is only a fallback, for systems that can't read the resource that it stands in for.
+    /// True if this is a fallback copy of another resource, exported for an LMS that can't read the original's format.
     pub is_fallback: bool,
     /// True if the manifest marks it as meant for instructors only.
     pub is_for_staff: bool,
@@ -64,7 +65,7 @@ impl Resource {
         self.files.iter().find(|path| file_name(path) == name)
     }
 
-    /// Returns the files of the resources that belong to this one.
+    /// Returns the file paths of the resources listed in `self.dependencies`.
     pub(super) fn dependent_files<'a>(&self, by_id: &HashMap<&str, &'a Self>) -> Vec<&'a String> {
         // Canvas writes only one dependency, with two files. Cap both counts, so that the work stays proportional to
         // the manifest's size.
@@ -92,7 +93,7 @@ impl<R: Read + Seek> Cartridge<R> {
         let (mut all, mut total) = (Vec::new(), 0_u64);
         for index in 0..zip.len() {
             let file = zip.by_index_data(index).map_err(damaged)?;
-            // Canvas writes names in UTF-8 without saying so.
+            // Canvas writes file names in UTF-8, but doesn't set the zip's UTF-8 flag, so decode the raw bytes.
             let path = String::from_utf8_lossy(file.name_raw()).replace('\\', "/");
             total = total.saturating_add(file.size());
             if !(path.ends_with('/') || path.starts_with("__MACOSX/") || file_name(&path) == ".DS_Store") {
@@ -102,7 +103,8 @@ impl<R: Read + Seek> Cartridge<R> {
         if total > MAX_BYTES {
             return Err(refuse(format!("it unpacks to more than {} GiB", MAX_BYTES >> 30)));
         }
-        // An export that was zipped again by hand has a folder at the top.
+        // If somebody unpacked the export and zipped it again, its files are inside an extra folder. Treat the folder
+        // with the manifest as the root.
         let manifests = all.iter().map(|(path, _)| path).filter(|path| file_name(path) == MANIFEST);
         let Some(root) = manifests.min_by_key(|path| path.len()).and_then(|path| path.strip_suffix(MANIFEST)) else {
             return Err(refuse(format!(
@@ -117,8 +119,8 @@ impl<R: Read + Seek> Cartridge<R> {
 
     /// Returns the manifest's resources.
     pub(super) fn resources(&self, manifest: &Element) -> Vec<Resource> {
-        // The standard wants addresses to be percent-encoded, but Canvas writes them as they are. Unpacking on Windows
-        // replaces some characters.
+        // Try three spellings of each `href`: unchanged (as Canvas writes it), percent-decoded (as Common Cartridge
+        // specifies), and with `_` for the characters that get replaced when an export is unpacked on Windows.
         let path = |href: &str| {
             let paths = [href.to_owned(), percent_decode(href), href.replace(['|', ':', '?', '*', '"', '<', '>'], "_")];
             paths.into_iter().find(|path| self.entries.contains_key(path)).unwrap_or_else(|| href.to_owned())
@@ -146,7 +148,7 @@ impl<R: Read + Seek> Cartridge<R> {
         self.entries.get(path).is_some_and(|entry| entry.size > 0)
     }
 
-    /// Marks a file as dealt with.
+    /// Marks a file as read without reading it, so that `unread` doesn't list it.
     pub(super) fn ignore(&mut self, path: &str) {
         if let Some(entry) = self.entries.get_mut(path) {
             entry.is_read = true;
@@ -183,7 +185,7 @@ impl<R: Read + Seek> Cartridge<R> {
         Ok(root)
     }
 
-    /// Fails if the texts that were read exceed the limits.
+    /// Fails if the pages and XML files read so far exceed `MAX_TOTAL_TEXT_BYTES` or `MAX_ELEMENTS`.
     pub(super) fn check_budget(&self) -> Result<()> {
         if self.text_bytes <= MAX_TOTAL_TEXT_BYTES && self.elements <= MAX_ELEMENTS {
             return Ok(());

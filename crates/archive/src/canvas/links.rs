@@ -25,7 +25,7 @@ pub(super) enum Target {
     Syllabus,
 }
 
-/// A text that contains links.
+/// Identifies the text in which a link appears, such as a page or an assignment's description.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Source {
     Document(usize),
@@ -35,7 +35,7 @@ pub(super) enum Source {
     Questions(String),
 }
 
-/// Finds what a link points to.
+/// Lookup tables for finding the page, file or assignment that a Canvas link points to.
 #[derive(Default)]
 pub(super) struct Targets {
     pub by_id: HashMap<String, Target>,
@@ -73,7 +73,8 @@ impl Targets {
         exact.or_else(|| paths.iter().find_map(|path| *self.by_name.get(file_name(path))?))
     }
 
-    /// Finds the target of a decoded address without a query. `folder` is the linking page's folder in the export.
+    /// Finds the target of a link. `path` is the link's URL, percent-decoded and without its query string. A relative
+    /// path is resolved against `folder`, the export's folder for the page that contains the link.
     fn find(&self, folder: &str, path: &str) -> Option<Target> {
         let after = |token: &str| path.split_once(token).map(|(_, rest)| rest);
         if let Some(file) = after("$IMS-CC-FILEBASE$").or_else(|| after("$IMS_CC_FILEBASE$")) {
@@ -96,7 +97,7 @@ impl Targets {
 }
 
 impl<R: Read + Seek> Converter<R> {
-    /// Converts a text to Markdown with working links.
+    /// Converts HTML to Markdown, and rewrites its Canvas links as paths in the course folder.
     pub(super) fn convert_html(&mut self, html: &str, source: &Source) -> String {
         let page = Page::convert(html, &mut |address: &str| self.resolve(address, source));
         let subject = self.subject(source);
@@ -120,7 +121,8 @@ impl<R: Read + Seek> Converter<R> {
         format!("See [{}]({address}).", lectern_items::escape_markdown(title))
     }
 
-    /// Returns the new address of a link. Adds a note if it doesn't work any more.
+    /// Translates a link's URL for use in the course folder. If the link can't be kept, returns `None` and adds a note
+    /// for the user.
     pub(super) fn resolve(&mut self, address: &str, source: &Source) -> Option<String> {
         let subject = self.subject(source);
         let address = if address.starts_with("//") { format!("https:{address}") } else { address.to_owned() };
@@ -154,7 +156,8 @@ impl<R: Read + Seek> Converter<R> {
         None
     }
 
-    /// Records a link, and returns its address.
+    /// Returns the relative path from `source` to `target`. A link to a page or file is also recorded, because it can
+    /// affect when that material is released.
     pub(super) fn link(&mut self, target: Target, source: &Source) -> String {
         let path = match target {
             Target::Document(document) => {
@@ -176,7 +179,8 @@ impl<R: Read + Seek> Converter<R> {
         format!("{to_top}{path}")
     }
 
-    /// Returns the path of a text in the course folder.
+    /// Returns the path of `source` in the course folder, such as `assignments/hw1/task.md`. Conversion notes use this
+    /// path as their subject.
     pub(super) fn subject(&self, source: &Source) -> String {
         match source {
             Source::Document(document) => format!("materials/{}", self.documents[*document].file_name),

@@ -27,7 +27,8 @@ pub(super) struct Document {
     pub body: Body,
     /// The earliest time at which students may see it: 0 for now, or [`NEVER`].
     pub earliest: i64,
-    /// True if students could find it without a link.
+    /// True if Canvas listed this document for students, for example in the Files tab, so that they needed no link to
+    /// it.
     pub is_listed: bool,
     /// The name of the fallback module, used if no Canvas module lists this document. Empty if there is no fallback.
     pub shelf: &'static str,
@@ -62,7 +63,7 @@ impl Document {
     }
 }
 
-/// Canvas's restrictions on a file or a folder.
+/// Canvas's settings that hide a file or folder from students, always or outside certain dates.
 #[derive(Clone, Copy, Default)]
 struct Restriction {
     earliest: i64,
@@ -86,11 +87,11 @@ impl Restriction {
     }
 }
 
-/// The restrictions in `files_meta.xml`.
+/// The access restrictions on files and folders, read from Canvas's `files_meta.xml`.
 pub(super) struct FileRules {
-    /// By the file's identifier.
+    /// Each file's restrictions, keyed by its Canvas identifier.
     files: HashMap<String, Restriction>,
-    /// By the folder's path in the export.
+    /// Each folder's restrictions, keyed by its path in the export.
     folders: HashMap<String, Restriction>,
 }
 
@@ -112,7 +113,7 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Adds a page and names it. Returns its index.
+    /// Adds a page, giving it a unique slug and file name. Returns its index in `self.documents`.
     pub(super) fn add_page(&mut self, page: Document) -> usize {
         let slug = self.names.materials.slug(&page.title, "page");
         let file_name = self.names.files.file(&format!("{slug}.md"));
@@ -139,7 +140,7 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Adds the course's files that the manifest doesn't name.
+    /// Adds the files that are in `web_resources/` but are missing from the export's manifest.
     pub(super) fn add_unlisted_files(&mut self, rules: &FileRules) {
         for path in self.contents.cartridge.unread().iter().filter(|path| path.starts_with(FILES)) {
             self.add_file(path, Restriction { is_unlisted: true, ..rules.of("", path) });
@@ -221,7 +222,8 @@ impl<R: Read + Seek> Converter<R> {
         self.targets.by_id.insert(resource.id.clone(), Target::Document(index));
     }
 
-    /// Remembers the address of a web link, which appears in its module's overview. External tools are left out.
+    /// Saves a web link's URL, to be listed later on its module's overview page. Links to external tools (LTI) are left
+    /// out.
     pub(super) fn add_web_link(&mut self, resource: &Resource) {
         let link = self.xml(resource.main_file());
         if let Some(url) = link.child("url") {
@@ -248,7 +250,7 @@ impl<R: Read + Seek> Converter<R> {
     }
 }
 
-/// Returns the HTML of a discussion or an assignment in the standard's format, followed by links to its attachments.
+/// Returns the HTML text of a Common Cartridge discussion or assignment, followed by links to its attachments.
 pub(super) fn with_attachments(element: &Element) -> String {
     let text = element.value("text");
     let is_plain = element.child("text").is_some_and(|text| text.attribute("texttype") == "text/plain");

@@ -41,7 +41,7 @@ use values::Names;
 pub struct Note {
     /// True if something was left out. False if it was converted with changes.
     pub is_left_out: bool,
-    /// The thing concerned: its path in the course folder if it has one, or else its title in Canvas.
+    /// The item that this note is about: its path in the course folder if it has one, or else its title in Canvas.
     pub subject: String,
     /// Describes the difference.
     pub message: String,
@@ -77,7 +77,7 @@ impl<R: Read + Seek> Contents<R> {
     }
 }
 
-/// Converts an export.
+/// Converts a Canvas export (an `.imscc` zip file) to a Lectern course.
 pub fn convert<R: Read + Seek>(reader: R) -> Result<Conversion<R>> {
     let mut cartridge = Cartridge::open(reader)?;
     let manifest = cartridge.xml(cartridge::MANIFEST).map_err(|message| Problem::new(cartridge::MANIFEST, message))?;
@@ -124,7 +124,7 @@ impl Notes {
     }
 }
 
-/// The names that are taken, for each kind of thing.
+/// The slugs and file names already in use. Each field is a separate namespace.
 #[derive(Default)]
 struct AllNames {
     materials: Names,
@@ -144,11 +144,11 @@ struct Converter<R> {
     /// The assignments, quizzes and graded discussions that will become Lectern assignments.
     tasks: Vec<Task>,
     names: AllNames,
-    /// The addresses of the web links and external tools, by their resource's identifier.
+    /// The URL of each web link, keyed by its resource identifier in the manifest.
     web_links: HashMap<String, String>,
-    /// The numbers of the course's tabs that students didn't see.
+    /// The ids of the Canvas navigation tabs, such as Files or Pages, that were hidden from students.
     hidden_tabs: Vec<i64>,
-    /// The paths of the question banks in the standard's format.
+    /// The paths of the question banks that the manifest lists as Common Cartridge resources.
     bank_files: Vec<String>,
 }
 
@@ -224,7 +224,7 @@ impl<R: Read + Seek> Converter<R> {
         if self.contents.cartridge.has_content(&path) { self.text(&path) } else { String::new() }
     }
 
-    /// Adds a note for everything in the export that no step has read.
+    /// Adds a "left out" note for everything in the export that the conversion didn't read, such as calendar events.
     fn report_unread(&mut self) {
         for (file, element, message) in [
             ("events.xml", "event", "Lectern has no calendar events"),

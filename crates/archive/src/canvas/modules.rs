@@ -21,7 +21,8 @@ pub(super) struct Outline {
     pub name: String,
     /// When it is released: 0 for now, or [`NEVER`].
     pub release: i64,
-    /// Its documents in order, each with whether its item was published.
+    /// The module's pages and files in order, as (index into `Converter::documents`, whether the module item was
+    /// published in Canvas).
     pub documents: Vec<(usize, bool)>,
 }
 
@@ -29,7 +30,7 @@ pub(super) struct Outline {
 struct Item<'a> {
     id: &'a str,
     title: &'a str,
-    /// The identifier of the resource.
+    /// The identifier of the manifest resource, such as a page or quiz, that this item points to.
     resource: &'a str,
     /// Canvas's `content_type`.
     kind: &'a str,
@@ -53,7 +54,7 @@ impl<'a> Item<'a> {
 }
 
 impl<R: Read + Seek> Converter<R> {
-    /// Reads Canvas's own description of the modules, or else the manifest's.
+    /// Reads the modules from Canvas's `module_meta.xml`. If that file lists none, reads them from the manifest.
     pub(super) fn read_modules(&mut self, manifest: &Element) -> Vec<Outline> {
         let meta = self.settings_file("module_meta.xml");
         let root = manifest.descendants("organization").into_iter().find_map(|it| it.child("item"));
@@ -113,11 +114,12 @@ impl<R: Read + Seek> Converter<R> {
 
     /// Adds a page that lists items of a module.
     fn add_list(&mut self, title: &str, html: &str) -> usize {
-        // Neighbouring entries form one list.
+        // Each entry comes wrapped in its own `<ul>`, so merge adjacent lists into one.
         self.add_page(Document::new(title, Body::Html { html: html.replace("</ul><ul>", ""), folder: String::new() }))
     }
 
-    /// Adds an item to its module. Returns its HTML for the overview, and whether it is a material.
+    /// Adds a module item to `outline`. Returns the item's HTML for the module's overview page, and whether the item is
+    /// a page or file. Returns `None` if the item is left out.
     fn read_item(&mut self, item: &Item<'_>, outline: &mut Outline) -> Option<(String, bool)> {
         let entry =
             |address: &str| format!("<ul><li>{}</li></ul>", anchor(address, &values::title(item.title, address)));
@@ -149,7 +151,8 @@ fn position(element: &Element) -> u32 {
     element.value("position").parse().unwrap_or(u32::MAX)
 }
 
-/// Returns a module's items in order. In a manifest, an item at the top is a module with only that item.
+/// Returns a module's items in order. A manifest may also have a page or other resource at the top level, outside any
+/// module. That counts as a module containing only that resource.
 fn items(module: &Element) -> Vec<Item<'_>> {
     let mut elements = module.descendants("item");
     elements.sort_by_key(|item| position(item));

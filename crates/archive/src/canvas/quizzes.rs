@@ -18,7 +18,7 @@ use super::links::Source;
 use super::values::{self, MAX_TITLE_BYTES, flag};
 use crate::{Assignment, Item, NEW_ACCESS_CODE, Problem, Quiz, Result};
 
-/// The suffix of Canvas's own question files, which have more kinds of questions than the standard ones.
+/// The suffix of question files in Canvas's own QTI dialect, which supports more question types than Common Cartridge.
 const CANVAS_SUFFIX: &str = ".xml.qti";
 const MAX_QUESTIONS: usize = 200;
 const MAX_MINUTES: u32 = 7 * 24 * 60;
@@ -26,7 +26,7 @@ const MAX_MINUTES: u32 = 7 * 24 * 60;
 /// The course's questions, and the quizzes that ask them.
 pub(super) struct Bank {
     quizzes: HashMap<String, Assessment>,
-    /// For each question that was read: its number in the course and its points, unless it was left out.
+    /// For each question in the export, its (number in the converted course, points), or `None` if it was left out.
     numbers: Vec<Option<(u32, i64)>>,
 }
 
@@ -139,7 +139,8 @@ impl<R: Read + Seek> Converter<R> {
                 .changed(&subject, "an unpublished assignment, because the quiz has no question that Lectern can ask");
             return Ok(());
         }
-        // New Quizzes runs as an external tool, and Canvas scales its score to the assignment's points.
+        // A quiz made with Canvas's "New Quizzes" tool has the submission type `external_tool`. Canvas scales the score
+        // of such a quiz to the assignment's points, so scale the questions' points in the same way.
         let is_scaled = self.tasks[index].settings.value("submission_types") == "external_tool";
         let own = total_points(&entries);
         if is_scaled && own > 0 && assignment.points > 0 && own != assignment.points {
@@ -155,7 +156,7 @@ impl<R: Read + Seek> Converter<R> {
             self.notes.changed(&subject, format!("its questions were scaled from {from} points to the quiz's {to}"));
         }
         let total = total_points(&entries);
-        // Splitting a question's points among its parts can leave a rounding error.
+        // Ignore differences below 0.01 points. These are rounding errors from splitting a question into several parts.
         if assignment.points > 0 && (total - assignment.points).abs() >= POINT / 100 {
             let (now, before) = (points::format(total), points::format(assignment.points));
             self.notes.changed(&subject, format!("its questions give {now} points; in Canvas it had {before}"));
@@ -223,7 +224,8 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Returns a quiz's entries. No question is asked twice, and every pool has enough questions left.
+    /// Converts a quiz's single questions and random pools to quiz entries. Drops repeated questions, and reduces the
+    /// number drawn from a pool if too few of its questions remain.
     fn entries(&mut self, assessment: &Assessment, bank: &Bank, subject: &str) -> Vec<QuizEntry> {
         let single = |entry: &AssessmentEntry| match entry {
             AssessmentEntry::Question { index, .. } => bank.numbers[*index].map(|(number, _)| number),

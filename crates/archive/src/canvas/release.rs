@@ -14,9 +14,9 @@ use super::materials::Body;
 use super::modules::Outline;
 use crate::{Material, Module, NEVER};
 
-/// The module for the announcements, which become hidden pages.
+/// The name of the module that holds Canvas announcements, which are imported as hidden pages.
 pub(super) const ANNOUNCEMENTS: &str = "Old announcements";
-/// The modules for materials that no module of Canvas has, in order.
+/// The names of the fallback modules, in course order. They hold the materials that were not in any Canvas module.
 const SHELVES: [&str; 4] = ["Pages", "Files", "Pictures", ANNOUNCEMENTS];
 
 impl<R: Read + Seek> Converter<R> {
@@ -108,7 +108,8 @@ impl<R: Read + Seek> Converter<R> {
         for (file, at) in first_asked {
             queue.extend(linked(&Source::Questions(file.clone()), at));
         }
-        // Run Dijkstra's algorithm over the links. The cost of a path is the latest release time along it.
+        // Students can reach a document through a chain of links once everything in the chain is released. Find the
+        // earliest such time with Dijkstra's algorithm, where a path costs the latest release time along it.
         let mut releases = vec![NEVER; self.documents.len()];
         while let Some(Reverse((at, index))) = queue.pop() {
             if at < releases[index] {

@@ -15,7 +15,8 @@ const MAX_LEVELS: usize = 20;
 const MAX_DESCRIPTION_BYTES: usize = 4 * 1024;
 
 impl<R: Read + Seek> Converter<R> {
-    /// Adds an assignment's rubric. In Lectern a rubric sets the points, so it is scaled if its total differs.
+    /// Adds an assignment's rubric to the course. In Lectern, the rubric's total determines the assignment's points. If
+    /// the two differ in Canvas, the rubric is scaled to match the assignment.
     pub(super) fn convert_rubric(
         &mut self,
         rubric: Option<&Element>,
@@ -79,8 +80,8 @@ fn criterion(element: &Element, keys: &mut Names) -> Criterion {
     Criterion { key, title, description, points, scoring, levels, extra: false }
 }
 
-/// Returns the title and the description of a criterion or a level. If the title has to be truncated, the description
-/// includes the full title.
+/// Returns the title and description of a rubric criterion or one of its ratings. If the title has to be truncated, the
+/// description includes the full title.
 fn texts(element: &Element, fallback: &str) -> (String, String) {
     let (short, long) = (element.value("description"), element.value("long_description"));
     // Canvas stores some descriptions as HTML.

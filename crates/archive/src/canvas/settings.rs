@@ -14,7 +14,8 @@ use super::{Converter, zones};
 use crate::{Group, LatePolicy, Level};
 
 const SUBJECT: &str = "course.toml";
-/// The scheme of a course that turns on letter grades without choosing one (Canvas's `default_grading_standard`).
+/// The grading scheme that Canvas uses if a course enables letter grades but doesn't choose a scheme
+/// (`default_grading_standard`).
 const DEFAULT_SCHEME: &str = r#"[["A",0.94],["A-",0.9],["B+",0.87],["B",0.84],["B-",0.8],["C+",0.77],["C",0.74],
     ["C-",0.7],["D+",0.67],["D",0.64],["D-",0.61],["F",0]]"#;
 
@@ -75,7 +76,7 @@ impl<R: Read + Seek> Converter<R> {
         });
     }
 
-    /// Converts the assignment groups. Returns their slugs by identifier.
+    /// Converts the assignment groups. Returns a map from each group's Canvas identifier to its new slug.
     pub(super) fn read_groups(&mut self, settings: &Element) -> HashMap<String, String> {
         let file = self.settings_file("assignment_groups.xml");
         let mut listed: Vec<&Element> = file.children.iter().collect();
@@ -118,7 +119,7 @@ impl<R: Read + Seek> Converter<R> {
 /// Parses a grading scheme: a list of grade names, each with its minimum score as a fraction.
 fn parse_scheme(data: &str) -> Result<Vec<Level>, String> {
     let rows: Vec<(String, serde_json::Number)> = serde_json::from_str(data).map_err(|error| error.to_string())?;
-    // No scaling is needed: one ten-thousandth equals one hundredth of a percent.
+    // `values::points` parses 0.94 as 9400 ten-thousandths. `Percent` stores 94 % as 9400 too, so no scaling is needed.
     let level = |(name, from): &(String, serde_json::Number)| scheme::Level {
         name: values::line(name, values::MAX_TITLE_BYTES),
         from: Percent(values::points(&from.to_string())),

@@ -8,7 +8,8 @@ use zip::write::SimpleFileOptions;
 use super::*;
 use crate::{Assignment, Material, NEVER, folder};
 
-/// A small export. Blank lines separate its files, and the first line of each is its path.
+/// A small Canvas export, written as one text. Blank lines separate its files, and each file starts with a line that
+/// gives its path.
 const SAMPLE: &str = include_str!("../../../../tests/fuzz/seeds/canvas/course.txt");
 
 type Converted = Conversion<Cursor<Vec<u8>>>;
@@ -22,7 +23,7 @@ fn zipped(files: &str) -> Cursor<Vec<u8>> {
     zip.finish().unwrap()
 }
 
-/// Converts the sample after replacing some texts in it.
+/// Converts the `SAMPLE` export after applying each (from, to) text replacement in `edits`.
 fn sample(edits: &[(&str, &str)]) -> Converted {
     let edit = |files: String, (from, to): &(&str, &str)| {
         assert!(files.contains(from), "{from}");
@@ -54,7 +55,7 @@ fn date(text: &str) -> Option<i64> {
 }
 
 #[test]
-fn writes_folder_without_broken_links() {
+fn converted_course_folder_has_no_broken_links() {
     let Conversion { course, mut contents, .. } = sample(&[]);
     let dir = tempfile::tempdir().unwrap();
     let files = folder::write(&course).unwrap();
@@ -69,7 +70,7 @@ fn writes_folder_without_broken_links() {
 }
 
 #[test]
-fn converts_settings() {
+fn course_settings_and_grading_policy_are_converted() {
     let Course { about, policy, groups, .. } = sample(&[]).course;
     assert_eq!((&*about.slug, &*about.title, &*about.time_zone), ("cs-1", "Programming", "America/Chicago"));
     assert_eq!((policy.levels.len(), policy.levels[0].from, policy.missing), (12, 9_400, Some(0)));
@@ -78,27 +79,27 @@ fn converts_settings() {
 }
 
 #[test]
-fn ignores_weights_that_were_turned_off() {
+fn group_weights_are_ignored_when_weighting_is_off() {
     let converted = sample(&[(">percent<", ">equal<")]);
     assert_eq!(converted.course.groups[0].weight, 0);
     assert_noted(&converted, "course.toml", "weighting was turned off");
 }
 
 #[test]
-fn converts_both_shapes_of_assignments() {
+fn course_export_and_canvas_commons_assignments_are_converted() {
     let converted = sample(&[]);
     let (exported, commons) = (assignment(&converted, "loops"), assignment(&converted, "essay"));
     assert_eq!((exported.points, exported.due_at), (10 * POINT, date("2031-01-20T05:59:59Z")));
     assert_eq!((exported.group.as_deref(), &*exported.allowed_extensions[0]), (Some("homework"), "py"));
     assert_eq!(exported.description, "Edit [this](../../materials/Main.py).");
     assert_eq!((&*commons.description, &*commons.submission_types[0], commons.published), ("Write.", "text", false));
-    // The export has a fallback copy of the assignment's description for other systems. That copy must not become a
-    // page.
+    // Canvas also exports the essay's description as an HTML file, for an LMS that can't import assignments. That copy
+    // must not become a page.
     assert!(converted.course.materials.iter().all(|it| !it.slug.contains("essay")));
 }
 
 #[test]
-fn rewrites_links() {
+fn canvas_links_become_relative_paths() {
     let mut converted = sample(&[]);
     let page = "# Welcome\n\n![A graph](a-graph.png) [Key](key.md) [Loops](../assignments/loops/task.md) Gone\n";
     assert_eq!(text(&mut converted, "welcome.md"), page);
@@ -108,7 +109,7 @@ fn rewrites_links() {
 }
 
 #[test]
-fn overview_lists_module_items() {
+fn module_overview_page_lists_its_items() {
     let mut converted = sample(&[]);
     let overview = "# Week 1 (contents)\n\n- [Welcome](welcome.md)\n\n## Work\n\n\
                     - [Loops](../assignments/loops/task.md)\n- [Manual](https://example.org/)\n";
@@ -117,7 +118,7 @@ fn overview_lists_module_items() {
     assert_noted(&converted, "Video tool", "external tools");
 }
 
-/// The sample's Files tab is hidden, so students only had the files that something linked to.
+/// The sample course hides Canvas's Files tab, so students could only open a file by following a link to it.
 #[test]
 fn hidden_content_stays_hidden() {
     let converted = sample(&[]);
@@ -130,7 +131,7 @@ fn hidden_content_stays_hidden() {
 }
 
 #[test]
-fn listed_files_are_released_unless_locked() {
+fn files_in_visible_tab_are_released_unless_locked() {
     let visible_tab = ("\"id\":11", "\"id\":12");
     assert_eq!(material(&sample(&[visible_tab]), "solution.py").release_at, None);
     let locked = ("<folders/>", "<folder path='staff'><locked>true</locked></folder>");
@@ -147,7 +148,7 @@ fn unpublished_module_hides_its_content() {
 }
 
 #[test]
-fn rubric_is_scaled_to_the_points() {
+fn rubric_is_scaled_to_assignment_points() {
     let converted = sample(&[]);
     let criteria = converted.course.rubrics[0].criteria().unwrap();
     assert_eq!((criteria[0].points, criteria[1].points, criteria[0].levels[1].points), (66_600, 33_400, 33_300));
@@ -155,7 +156,7 @@ fn rubric_is_scaled_to_the_points() {
 }
 
 #[test]
-fn converts_quiz_with_pool() {
+fn quiz_with_question_pool_is_converted() {
     let converted = sample(&[]);
     let quiz = converted.course.quizzes[0].settings().unwrap();
     let pool = quiz.entries[1].pool.clone().unwrap();
@@ -173,7 +174,7 @@ fn converts_quiz_with_pool() {
 }
 
 #[test]
-fn new_quiz_keeps_its_points() {
+fn external_tool_quiz_is_scaled_to_assignment_points() {
     let tool = "<submission_types>external_tool</submission_types><points_possible>100";
     let converted = sample(&[("<points_possible>6.0", tool)]);
     assert_eq!(assignment(&converted, "quiz-1").points, 100 * POINT);
@@ -181,7 +182,7 @@ fn new_quiz_keeps_its_points() {
 }
 
 #[test]
-fn unpublished_link_goes_to_hidden_page() {
+fn unpublished_web_link_is_listed_on_hidden_page() {
     let mut converted = sample(&[("<url>", "<workflow_state>unpublished</workflow_state><url>")]);
     assert!(!text(&mut converted, "week-1-contents.md").contains("example.org"));
     assert!(text(&mut converted, "week-1-unpublished-links.md").contains("example.org"));
@@ -189,7 +190,7 @@ fn unpublished_link_goes_to_hidden_page() {
 }
 
 #[test]
-fn finds_file_that_windows_renamed() {
+fn file_renamed_by_unzipping_on_windows_is_found() {
     let converted = sample(&[("\"a1/loops.html", "\"a1/a|b.html"), ("a1/loops.html", "a1/a_b.html")]);
     assert!(assignment(&converted, "loops").description.starts_with("Edit"));
 }
@@ -205,28 +206,28 @@ fn link_to_empty_syllabus_is_removed() {
 }
 
 #[test]
-fn question_that_cluster_refuses_is_left_out() {
+fn question_over_size_limit_is_left_out() {
     let converted = sample(&[("Why not?", &"long ".repeat(4_000))]);
     assert_noted(&converted, "questions", "longer than 16 KiB");
     assert_eq!(converted.course.quizzes[0].settings().unwrap().entries[1].pool.as_ref().unwrap().items.len(), 1);
 }
 
 #[test]
-fn uncounted_assignment_gets_no_weight() {
+fn assignment_omitted_from_final_grade_gets_no_weight() {
     let omitted = ("<points_possible>10.0", "<omit_from_final_grade>true</omit_from_final_grade><points_possible>10.0");
     assert_eq!(assignment(&sample(&[omitted]), "loops").group.as_deref(), Some("not-counted"));
     assert!(!assignment(&sample(&[omitted, (">percent<", ">equal<")]), "loops").published);
 }
 
 #[test]
-fn long_description_becomes_page() {
+fn long_assignment_description_moves_to_its_own_page() {
     let converted = sample(&[("Edit <a", &format!("{} <a", "word ".repeat(20_000)))]);
     assert_eq!(assignment(&converted, "loops").description, "See [Loops](../../materials/loops.md).");
     assert_eq!(material(&converted, "loops.md").release_at, date("2031-01-10T06:00:00Z"));
 }
 
 #[test]
-fn damaged_and_unknown_files_are_listed() {
+fn damaged_and_unknown_files_are_reported() {
     let converted = sample(&[("</rubrics>", ""), ("web_resources/tree.png\n", "scorm/tree.png\n")]);
     assert_noted(&converted, "rubrics.xml", "line");
     assert_noted(&converted, "tree.png", "doesn't contain it");
@@ -234,7 +235,7 @@ fn damaged_and_unknown_files_are_listed() {
 }
 
 #[test]
-fn rejects_files_that_are_not_exports() {
+fn files_that_are_not_canvas_exports_are_rejected() {
     let error = |file: Cursor<Vec<u8>>| convert(file).err().unwrap().to_string();
     assert!(error(Cursor::new(b"text".to_vec())).contains("not a zip file"));
     assert!(error(zipped("a.txt\ntext")).contains("no imsmanifest.xml"));

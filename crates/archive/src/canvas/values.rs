@@ -20,7 +20,7 @@ pub(super) const MAX_POINTS: i64 = 1_000_000 * POINT;
 #[derive(Default)]
 pub(super) struct Names {
     taken: HashSet<String>,
-    /// The last number that was appended to each name.
+    /// The last number appended to each name to make it unique, such as 3 after handing out `notes-3`.
     numbers: HashMap<String, usize>,
 }
 
@@ -98,7 +98,7 @@ pub(super) fn title(text: &str, fallback: &str) -> String {
     if title.is_empty() { fallback.to_owned() } else { title }
 }
 
-/// Returns a title in quotes, for a note.
+/// Formats a title in quotation marks, for use in a message to the user.
 pub(super) fn quoted(text: &str) -> String {
     format!("“{}”", title(text, "Untitled"))
 }
@@ -107,7 +107,7 @@ pub(super) fn percent_decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-/// Returns true if the child with this name says `true`.
+/// Returns true if the child element called `name` contains the text `true`.
 pub(super) fn flag(element: &Element, name: &str) -> bool {
     element.value(name) == "true"
 }

@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn translates_rails_names() {
+    fn rails_time_zone_names_become_iana_names() {
         for (name, iana) in [
             ("Central Time (US & Canada)", Some("America/Chicago")),
             ("Mexico City", Some("America/Mexico_City")),

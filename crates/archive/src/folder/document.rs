@@ -9,10 +9,10 @@ use crate::parts::Fields;
 
 /// JSON has no dates, so a TOML date becomes an object with this key.
 const DATE: &str = "$date";
-/// A list that is longer than this gets a line for each element.
+/// A TOML array longer than this many characters is written with one element per line.
 const MAX_LIST_CHARS: usize = 90;
 
-/// Returns the value that is written as a TOML date or time.
+/// Wraps `text` as `{"$date": text}`, so that it is written to TOML as a date or time instead of a string.
 pub(super) fn date(text: &str) -> Value {
     json!({ DATE: text })
 }
@@ -22,7 +22,7 @@ pub(super) fn as_date(value: &Value) -> Option<&str> {
     value.get(DATE)?.as_str()
 }
 
-/// The line of each setting, by its JSON pointer, such as `/group/0/weight`.
+/// Maps each setting's JSON pointer, such as `/group/0/weight`, to its line number in the TOML file.
 pub(super) type Lines = BTreeMap<String, usize>;
 
 /// Parses TOML that starts at line `first_line` of its file. An error is a line number and a message.
@@ -101,7 +101,8 @@ impl Parser {
     }
 }
 
-/// Makes the changes from `old` to `new` in the TOML `text`. Settings that are the same in both stay as written.
+/// Edits the TOML `text` so that its settings change from `old` to `new`. Unchanged settings keep their formatting and
+/// comments.
 pub(super) fn patch(text: &str, old: &Fields, new: &Fields) -> Result<String, String> {
     let mut document: DocumentMut = text.parse().map_err(|error: toml_edit::TomlError| error.to_string())?;
     patch_table(document.as_table_mut(), old, new);
@@ -138,7 +139,7 @@ fn patch_item(item: &mut Item, name: &str, old: Option<&Value>, new: &Value) {
     }
 }
 
-/// Patches an array of tables. `old` corresponds to `tables` by index.
+/// Edits a TOML array of tables to match `new`. `old[i]` holds the previous settings of `tables[i]`.
 fn patch_tables(tables: &mut ArrayOfTables, old: &[&Fields], new: &[&Fields]) {
     let identity = |fields: &Fields, index: usize| {
         ["key", "name", "item"].iter().find_map(|name| fields.get(*name)).map_or(index.to_string(), Value::to_string)
@@ -154,8 +155,8 @@ fn patch_tables(tables: &mut ArrayOfTables, old: &[&Fields], new: &[&Fields]) {
             continue;
         };
         patch_table(&mut table, before, fields);
-        // Without an explicit key, the key is derived from the title or file name. The edit may have changed those, so
-        // write the key out to keep it stable.
+        // A table without a `key` setting gets its key from its title or file name. The patch above may have changed
+        // those, so add a `key` setting to keep the key the same.
         if let Some(key) = fields.get("key").filter(|_| before != *fields && !table.contains_key("key")) {
             table.insert("key", to_item("key", key));
         }
@@ -184,7 +185,8 @@ fn clear_positions(table: &mut Table) {
     }
 }
 
-/// Removes a setting. Comments above it move to the next setting, because they may be about more than this one.
+/// Removes a setting. Any comments above it move to the next setting, because they may describe a whole group of
+/// settings.
 fn remove(table: &mut dyn TableLike, name: &str) {
     let prefix = |table: &dyn TableLike, name: &str| {
         table.key(name).and_then(|key| key.leaf_decor().prefix()?.as_str().map(str::to_owned)).unwrap_or_default()
@@ -228,7 +230,7 @@ fn to_table(fields: &Fields) -> Table {
     table
 }
 
-/// Converts a value to its inline form.
+/// Converts a JSON value to an inline TOML value, such as `{ a = 1 }`.
 pub(super) fn to_value(value: &Value) -> toml_edit::Value {
     if let Some(text) = as_date(value) {
         return text

@@ -1,4 +1,5 @@
-//! Reads the first folder format, which releases 0.1 and 0.2 loaded. It has a `[course]` table and only relative dates.
+//! Reads the legacy course folder format of Lectern 0.1 and 0.2. That format has a `[course]` table, and only relative
+//! dates such as `due_in_days`.
 
 use jiff::tz::TimeZone;
 use lectern_grading::points;
@@ -81,7 +82,7 @@ struct Assignment {
     description: String,
 }
 
-/// Reads a folder of the first format.
+/// Reads a course folder in the legacy format of Lectern 0.1 and 0.2.
 pub(super) fn read(source: &mut dyn Source, today: &Today) -> Result<Folder> {
     let CourseFile { course, modules, mut assignments } = parse(source, COURSE_FILE)?;
     let zone = match course.time_zone.as_str() {
@@ -105,8 +106,9 @@ pub(super) fn read(source: &mut dyn Source, today: &Today) -> Result<Folder> {
     folder.people = People { users, enrollments, instructor, demo_student };
     normalize(&mut folder.course);
 
-    // This format has only relative dates, which apply only when a part is created. Mark omitted dates as relative too,
-    // so that they don't clear a date on the server.
+    // The legacy format has only relative dates, which take effect only when a module, material or assignment is
+    // created. Mark omitted dates as relative too, so that applying the folder doesn't clear a date that was set on the
+    // server.
     let (course, mut relative) = (&folder.course, Vec::new());
     relative.extend(course.modules.iter().map(|it| (PartId::new(Kind::Module, &it.key), "release_at")));
     relative.extend(course.materials.iter().map(|it| (PartId::new(Kind::Material, &it.slug), "release_at")));

@@ -1,4 +1,4 @@
-//! Finds links in Markdown that lead to nothing in the course.
+//! Finds broken relative links in a course's Markdown files.
 
 use std::collections::BTreeSet;
 

@@ -43,7 +43,7 @@ const MATERIALS: &str = "materials/";
 const ASSIGNMENTS: &str = "assignments/";
 const QUESTIONS: &str = "questions/";
 const ANNOUNCEMENTS: &str = "announcements/";
-// The following are in an assignment's directory.
+// The files and subdirectories inside each assignment's directory.
 const TASK: &str = "task.md";
 const RUBRIC: &str = "rubric.toml";
 const QUIZ: &str = "quiz.toml";
@@ -98,20 +98,22 @@ impl Default for Today {
 pub struct Folder {
     /// The normalized course.
     pub course: Course,
-    /// Where the content of each of the course's files is, by digest.
+    /// Maps the digest of each course file to the location of its content in the folder.
     pub contents: BTreeMap<String, Location>,
-    /// The date fields that were given relative to today. They only take effect when their part is first created.
+    /// The date fields that were given relative to today, as with `due_in_days`. They only take effect when the
+    /// assignment or other part is first created.
     pub relative_dates: BTreeSet<(PartId, String)>,
     /// The people that `course load` enrols.
     pub people: People,
     /// Likely mistakes that don't make the course invalid.
     pub warnings: Vec<String>,
-    /// True if the folder has the first format, which has no `format` setting. Such a folder can't be updated.
+    /// True if the folder is in the legacy format of Lectern 0.1 and 0.2, which has no `format` setting. Such a folder
+    /// can be read but not updated.
     pub is_legacy: bool,
     layout: Layout,
 }
 
-/// The place of a file's content.
+/// Where a file's content is found in the course folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Location {
     /// The path in the folder.
@@ -128,7 +130,7 @@ pub struct People {
     pub users: Option<String>,
     /// The path of a file with enrolments.
     pub enrollments: Option<String>,
-    /// The instructor's username. Empty for the caller.
+    /// The instructor's username. If empty, the user who loads the course is the instructor.
     pub instructor: String,
     /// The student that the demo signs in as.
     pub demo_student: Option<String>,
@@ -143,9 +145,9 @@ struct Layout {
     paths: BTreeMap<PartId, String>,
     /// The text files and pages, by path.
     originals: BTreeMap<String, Original>,
-    /// The slugs of the materials that [`COURSE_FILE`] has a table for, in order.
+    /// The slugs of the materials that have a `[[material]]` table in [`COURSE_FILE`], in the order of those tables.
     listed_materials: Vec<String>,
-    /// The title that each material has if none is set, by slug.
+    /// Maps each material's slug to the title that it gets without a `title` setting, such as its first heading.
     default_titles: BTreeMap<String, String>,
 }
 
@@ -158,7 +160,7 @@ struct Original {
     stated: BTreeSet<String>,
     /// A page's YAML front matter, with its delimiters.
     yaml: String,
-    /// The Markdown of a task or announcement.
+    /// The Markdown after the front matter, for a `task.md` or an announcement.
     body: String,
 }
 
@@ -170,7 +172,7 @@ pub type Files = BTreeMap<String, Content>;
 pub enum Content {
     /// A text.
     Text(String),
-    /// One of the course's files.
+    /// A material, starter file or test file, whose bytes are fetched when the folder is saved.
     Stored {
         /// The front matter that goes before the file's content.
         prefix: String,
@@ -181,7 +183,7 @@ pub enum Content {
     Removed,
 }
 
-/// Returns true if the format gives a meaning to the file at this path.
+/// Returns true if `path` is safe and belongs to the course folder format, like `course.toml` or `materials/a.pdf`.
 pub fn is_course_path(path: &str) -> bool {
     let is_in = |directory: &&str| path.starts_with(*directory);
     let is_known =

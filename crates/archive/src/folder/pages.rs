@@ -7,18 +7,18 @@ const TOML_FENCE: &str = "+++";
 const YAML_FENCE: &str = "---";
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
-/// The start of a Markdown file.
+/// The block of settings that a Markdown file may start with.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct FrontMatter<'a> {
     /// The TOML between the `+++` lines. It starts at line 2.
     pub toml: Option<&'a str>,
-    /// The YAML between the `---` lines, as site generators have it.
+    /// The YAML between the `---` lines, as used by static site generators.
     pub yaml: Option<&'a str>,
     /// The length in bytes, including the delimiters.
     pub len: usize,
 }
 
-/// Finds the front matter of a Markdown text. Fails if a `+++` line has no end.
+/// Finds the front matter of a Markdown text. Fails if the opening `+++` line has no closing `+++` line.
 pub(super) fn front_matter(text: &str) -> Result<FrontMatter<'_>, &'static str> {
     let mut lines = text.split_inclusive('\n');
     let first = lines.next().unwrap_or_default();
@@ -55,7 +55,7 @@ pub(super) fn yaml_value<'a>(yaml: &'a str, key: &str) -> Option<&'a str> {
     Some(value.trim().trim_matches(['"', '\''])).filter(|value| !value.is_empty() && !value.starts_with(['>', '|']))
 }
 
-/// Surrounds TOML with the delimiters of front matter.
+/// Wraps TOML in `+++` lines, turning it into front matter.
 pub(super) fn fenced(toml: &str) -> String {
     format!("{TOML_FENCE}\n{toml}{TOML_FENCE}\n")
 }

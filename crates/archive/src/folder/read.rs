@@ -20,7 +20,7 @@ use crate::{Problem, Result, normalize};
 
 /// The maximum size of all TOML files, tasks and announcements together.
 const MAX_TEXT_BYTES: usize = 64 * 1024 * 1024;
-/// The settings of the course file that aren't fields of the course.
+/// The top-level settings in `course.toml` that are read separately from general settings such as the title.
 const COURSE_LISTS: [&str; 12] = [
     "format",
     "sections",
@@ -88,7 +88,7 @@ struct Reader<'a> {
     zone: TimeZone,
     folder: Folder,
     parts: Vec<Part>,
-    /// The path and pointer of each part's table.
+    /// Where each course part is defined, as (file path, JSON pointer to its TOML table). Used in error messages.
     origins: BTreeMap<PartId, (String, String)>,
     lines: BTreeMap<String, Lines>,
     links: Vec<Link>,
@@ -97,7 +97,8 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Runs one step. If it fails, reading goes on, so that the user sees the problems of all files at once.
+    /// Runs `step`, and records its error instead of returning it, so that the user sees the problems in all files at
+    /// once.
     fn attempt(&mut self, step: impl FnOnce(&mut Self) -> Result<()>) {
         if let Err(problem) = step(self) {
             self.problems.push(problem);
@@ -148,7 +149,7 @@ impl Reader<'_> {
         Ok(text)
     }
 
-    /// Parses a file's TOML, and remembers it for later updates.
+    /// Parses a file's TOML. Also saves the original text, so that updating the folder can preserve its comments.
     fn toml(&mut self, path: &str, text: &str, first_line: usize) -> Result<Table> {
         let (fields, lines) = document::parse(text, first_line)
             .map_err(|(line, message)| Problem::new(format!("{path}:{line}"), message))?;
@@ -163,7 +164,7 @@ impl Reader<'_> {
         self.toml(path, &text, 1)
     }
 
-    /// Reads a task or an announcement. Returns its settings and its Markdown.
+    /// Reads an assignment's `task.md` or an announcement. Returns its front matter and its Markdown body.
     fn markdown_file(&mut self, path: &str) -> Result<(Table, String)> {
         let text = self.text(path)?;
         let front = pages::front_matter(&text).map_err(|message| Problem::new(format!("{path}:1"), message))?;
@@ -177,7 +178,7 @@ impl Reader<'_> {
         Ok((table, body))
     }
 
-    /// Returns the table that is the setting `name`, or an empty one.
+    /// Returns the subtable `name` of `parent`, or an empty table if there is none.
     fn table(&self, parent: &Table, name: &str) -> Result<Table> {
         let fields = match parent.fields.get(name) {
             None => Fields::new(),
@@ -275,7 +276,7 @@ impl Reader<'_> {
         self.add(part, root)
     }
 
-    /// Reads the policy and the lists of the course file, except for modules and materials.
+    /// Reads the grading policy, allowances, team sets, groups, sections and saved comments from `course.toml`.
     fn rules(&mut self, root: &Table) -> Result<()> {
         let table = self.table(root, "policy")?;
         let policy = self.part(PartId::single(Kind::Policy), &table, &[], Fields::new())?;
@@ -345,7 +346,7 @@ pub(super) fn read_text(source: &mut dyn Source, path: &str) -> Result<String> {
     Ok(text.trim_start_matches('\u{feff}').to_owned())
 }
 
-/// Describes the content of a file from `offset` on, and records where it is.
+/// Returns a `StoredFile` for `bytes[offset..]`, and records in `folder.contents` where to find those bytes again.
 pub(super) fn store(folder: &mut Folder, path: &str, name: &str, bytes: &[u8], offset: usize) -> StoredFile {
     let file = StoredFile::of(name, &bytes[offset..]);
     folder.contents.insert(file.digest.clone(), Location { path: path.into(), offset });
@@ -361,7 +362,7 @@ pub(super) fn day_from_today(days: i64, today: &Today, zone: &TimeZone) -> Optio
     now.date().checked_add(Span::new().try_days(days).ok()?).ok()
 }
 
-/// Returns the order of the assignments that the course file doesn't list: by due date, then by key.
+/// Returns the sort key for assignments whose order isn't given in `course.toml`. They sort by due date, then by key.
 pub(super) fn assignment_rank(part: &Part) -> (bool, String, String) {
     (part.get("due_at").is_null(), part.text("due_at").into(), part.id.key.clone())
 }

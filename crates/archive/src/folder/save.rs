@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refuses_names_that_the_system_cannot_store() {
+    fn file_names_invalid_on_the_os_are_refused() {
         let accepted = |paths: &[&str]| {
             let files: Files = paths.iter().map(|path| ((*path).to_owned(), Content::Text(String::new()))).collect();
             System::ALL.map(|system| check_names(system, &files).is_ok())

@@ -1,7 +1,7 @@
-//! The settings of each kind of part: their names in a folder, and how their values are written.
+//! Defines the TOML settings of each kind of course part (module, assignment, etc.): their names and value formats.
 //!
-//! The reader, the writer and the plan all use these tables. Questions, quizzes and rubrics have the formats of
-//! `lectern_items` instead.
+//! These definitions are used to read a folder, to write one, and to show planned changes to the user. Questions,
+//! quizzes and rubrics use the formats defined in `lectern_items` instead.
 
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
@@ -18,7 +18,7 @@ use crate::parts::{Fields, Kind};
 /// What [`describe_value`] returns for a setting that is absent.
 pub const NO_VALUE: &str = "none";
 
-/// A setting's name in a folder, the field that stores it, and its type.
+/// Describes a setting as (TOML name, struct field, type). For example, `due` is stored in the field `due_at`.
 type Setting = (&'static str, &'static str, Type);
 
 /// Whether a date without a time means the start or the end of that day.
@@ -38,9 +38,9 @@ enum Type {
     Points,
     Percentage,
     Moment(Edge),
-    /// A date of an extension, which can be `"none"`.
+    /// A date that overrides an assignment's date for one section. The value `"none"` removes the date.
     Moved(Edge),
-    /// The options of a late rule. The string names the allowance that the rule spends by default.
+    /// The options of a rule for late work. The string is the default for its `allowance` option, such as `late-days`.
     Late(&'static str),
     Scheme,
     Weekdays,
@@ -184,8 +184,8 @@ pub fn describe_value(kind: Kind, field: &str, value: &Value, zone: &TimeZone) -
     document::to_value(&written).to_string().split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Returns the fields that a part has if its folder doesn't set them. For an assignment, `variant` says whether it has
-/// a `quiz.toml`. For a checker, it says whether it has criteria.
+/// Returns the default field values for a kind of part. `variant` selects between two sets of defaults: pass true for
+/// an assignment that has a `quiz.toml`, or for a checker that has `criteria`.
 pub(super) fn defaults(kind: Kind, variant: bool) -> Fields {
     let defaults = match (kind, variant) {
         (Kind::Assignment, true) => json!({"published": true, "submission_types": ["quiz"]}),
@@ -199,7 +199,8 @@ pub(super) fn defaults(kind: Kind, variant: bool) -> Fields {
     defaults.as_object().cloned().unwrap_or_default()
 }
 
-/// Returns the name and field of each date that can be relative to today, such as `due` for `due_in_days`.
+/// Returns the (setting name, field name) of each date that can also be given relative to today. For example, `due` can
+/// be given as `due_in_days`.
 pub(super) fn dates(kind: Kind) -> impl Iterator<Item = (&'static str, &'static str)> {
     settings(kind).iter().filter(|setting| matches!(setting.2, Type::Moment(_))).map(|setting| (setting.0, setting.1))
 }
@@ -321,7 +322,7 @@ fn in_zone(local: DateTime, zone: &TimeZone) -> Option<Timestamp> {
     Some(zone.to_ambiguous_zoned_datetime(local).compatible().ok()?.timestamp())
 }
 
-/// Converts a part's fields to its settings. Leaves out the fields that have the value in `defaults`.
+/// Converts a part's fields to TOML settings. Omits each field whose value equals its default in `defaults`.
 pub(super) fn write(kind: Kind, fields: &Fields, defaults: &Fields, zone: &TimeZone) -> Fields {
     write_table(settings(kind), fields, defaults, zone)
 }
@@ -332,7 +333,7 @@ fn write_table(settings: &[Setting], fields: &Fields, defaults: &Fields, zone: &
         match (fields.get(*field), defaults.get(*field)) {
             (value, default) if value == default => {}
             (Some(value), _) => drop(table.insert((*name).into(), write_value(*kind, value, zone))),
-            // An absent flag is false.
+            // A flag missing from `fields` is false. This flag defaults to true, so write `false` explicitly.
             (None, _) if matches!(kind, Type::Flag) => drop(table.insert((*name).into(), false.into())),
             (None, _) => {}
         }
@@ -380,7 +381,8 @@ fn write_number(value: &Value) -> Value {
     serde_json::from_str(short).unwrap_or_else(|_| value.clone())
 }
 
-/// Writes a time in the shortest form that means the same.
+/// Formats a timestamp in the shortest form that reads back as the same instant: `"never"`, a date, a local date and
+/// time, or a UTC time.
 fn write_moment(value: &Value, edge: Edge, zone: &TimeZone) -> Value {
     let Ok(time) = plain(value).parse::<Timestamp>() else { return value.clone() };
     let local = time.to_zoned_datetime(zone.clone()).datetime();
@@ -391,7 +393,7 @@ fn write_moment(value: &Value, edge: Edge, zone: &TimeZone) -> Value {
     } else if in_zone(local, zone) == Some(time) {
         document::date(&local.to_string())
     } else {
-        // The clocks went back, so the local time occurs twice.
+        // This local time occurs twice because daylight saving time ends, so write it in UTC.
         document::date(&time.to_string())
     }
 }

@@ -41,7 +41,8 @@ fn problems(files: &[(&str, &str)]) -> Vec<String> {
     read(&mut memory(files), &Today::default()).unwrap_err().iter().map(ToString::to_string).collect()
 }
 
-/// Updates a folder with an edit, and checks that it then holds the edited course.
+/// Simulates pulling a change from the server: applies `edit` to the folder's course, updates the files, and checks
+/// that reading them back gives the edited course.
 #[track_caller]
 fn pull(memory: &mut Memory, edit: impl FnOnce(&mut Course)) {
     let folder = open(memory);
@@ -66,7 +67,7 @@ fn every_setting_round_trips() {
 }
 
 #[test]
-fn never_writes_access_codes() {
+fn quiz_access_code_is_never_written_to_folder() {
     let mut course = course();
     course.quizzes[0].quiz["access_code"] = "swordfish".into();
     let quiz = text(&written(&course), "assignments/quiz1/quiz.toml");
@@ -74,7 +75,7 @@ fn never_writes_access_codes() {
 }
 
 #[test]
-fn dates_are_in_the_course_zone() {
+fn dates_are_read_in_course_time_zone() {
     let task =
         "+++\ntitle = 'A'\npoints = 1.5\nopens = 2027-01-20\ndue = 2027-01-26\ncloses = '2027-07-01 18:00'\n+++\n";
     let assignment = open(&memory(&[("assignments/a/task.md", task)])).course.assignments.remove(0);
@@ -87,7 +88,7 @@ fn dates_are_in_the_course_zone() {
 }
 
 #[test]
-fn problems_name_file_and_line() {
+fn errors_include_file_and_line_number() {
     const TASK: &str = "assignments/a/task.md";
     for (settings, expected) in [
         ("points = 1\ndew = 2027-01-26", "4: there is no setting `dew`"),
@@ -111,7 +112,7 @@ fn problems_name_file_and_line() {
 }
 
 #[test]
-fn reports_problems_of_all_files() {
+fn errors_in_several_files_are_all_reported() {
     let found = problems(&[("announcements/a.md", "Hello"), ("materials/a.md", ""), ("materials/old/a.pdf", "")]);
     assert!(found.len() == 2 && found[0].contains("material a occurs twice"), "{found:?}");
 }
@@ -134,7 +135,7 @@ fn strips_front_matter_from_pages() {
 }
 
 #[test]
-fn update_keeps_comments() {
+fn updating_folder_keeps_toml_comments() {
     let task =
         "+++\n# Hard.\ndue = 2027-01-26 # agreed\n# Top.\nattempts = 2\ntitle = 'A'\npoints = '10'\n+++\n\nText.\n\n";
     let groups = format!("{HEADER}\n# First.\n[[module]]\nkey = 'a'\n\n# Second.\n[[module]]\nkey = 'b' # short\n");
@@ -151,7 +152,7 @@ fn update_keeps_comments() {
 }
 
 #[test]
-fn update_keeps_derived_rubric_keys() {
+fn renaming_rubric_criterion_keeps_its_key() {
     let rubric = "[[criterion]]\ntitle = 'Right'\npoints = '5'\n";
     let mut memory =
         memory(&[("assignments/a/task.md", "+++\ntitle = 'A'\n+++\n"), ("assignments/a/rubric.toml", rubric)]);
@@ -159,7 +160,7 @@ fn update_keeps_derived_rubric_keys() {
 }
 
 #[test]
-fn update_fills_and_empties_a_folder() {
+fn updating_folder_can_add_and_remove_all_content() {
     let mut memory = memory(&[]);
     let empty = open(&memory).course;
     pull(&mut memory, |it| *it = course());
@@ -170,7 +171,7 @@ fn update_fills_and_empties_a_folder() {
 }
 
 #[test]
-fn reads_legacy_format() {
+fn legacy_folder_format_can_be_read() {
     let course = "[course]\nslug = 'a'\ncode = 'A'\ntitle = 'A'\nassignments = ['hw.toml']\n[[module]]\nname = 'Week 1'\n\
                   [[module.material]]\nslug = 'notes'\ntitle = 'Notes'\nfile = 'n.md'\n";
     let task = "slug = 'hw'\ntitle = 'H'\npoints = '5'\nsubmission_types = ['text']\ndue_in_days = 1\n";
@@ -181,7 +182,7 @@ fn reads_legacy_format() {
 }
 
 #[test]
-fn saves_and_removes_files() {
+fn saving_folder_writes_and_removes_files_on_disk() {
     let dir = tempfile::tempdir().unwrap();
     save(dir.path(), &write(&course()).unwrap(), |file| Ok(content(file))).unwrap();
     let path = "assignments/hw1/starter/lib/util.py";

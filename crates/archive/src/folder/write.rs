@@ -34,11 +34,11 @@ pub fn update(folder: &Folder, old: &Parts, new: &Parts) -> Result<Files> {
     changes(&folder.layout, &render(&folder.layout, old)?, new)
 }
 
-/// A file in its standard form.
+/// The content that a file in the folder should have, without its author's comments and formatting.
 #[derive(Clone, Debug, PartialEq)]
 enum Entry {
     Toml(Fields),
-    /// A task or an announcement.
+    /// The front matter and body of a `task.md` or an announcement.
     Markdown(Fields, String),
     /// A material that has its settings as front matter.
     Page(Fields, StoredFile),
@@ -128,7 +128,8 @@ impl<'a> Renderer<'a> {
         self.layout.originals.get(path).is_some_and(|original| original.stated.contains(name))
     }
 
-    /// Returns a part's settings. They include its key, unless that is `implied_key`.
+    /// Returns a part's TOML settings. Omits the `key` setting if it equals `implied_key`, the key that the part gets
+    /// anyway, for example from its file name.
     fn settings(&self, part: &Part, implied_key: &str, variant: bool) -> Fields {
         let mut settings = Fields::new();
         if part.id.key != implied_key {
@@ -169,7 +170,8 @@ impl<'a> Renderer<'a> {
             }
         }
         root.insert("sections".into(), parts.keys(Kind::Section).into());
-        // The server can't reorder assignments, so only a new folder needs their order.
+        // Assignments can't be reordered on the server, so an existing folder never needs an `assignments` list added.
+        // A new folder needs one if the order isn't by due date.
         let is_new = self.layout.originals.is_empty();
         let is_by_due_date = parts.of_kind(Kind::Assignment).map(assignment_rank).is_sorted();
         if self.is_stated(COURSE_FILE, "assignments") || (is_new && !is_by_due_date) {
@@ -198,7 +200,7 @@ impl<'a> Renderer<'a> {
         self.entries.insert(COURSE_FILE.into(), Entry::Toml(root));
     }
 
-    /// Adds the materials' files. Returns the settings that the course file must hold.
+    /// Adds the materials' files to `self.entries`. Returns the `[[material]]` tables to write to `course.toml`.
     fn materials(&mut self) -> Vec<Value> {
         let (layout, parts) = (self.layout, self.parts);
         let mut listed = Vec::new();
@@ -292,7 +294,7 @@ impl<'a> Renderer<'a> {
         }
     }
 
-    /// Adds a checker's files, and returns its settings.
+    /// Adds an assignment's test files to `self.entries`, and returns the `[checker]` table for its `task.md`.
     fn checker(&mut self, part: &Part, directory: &str) -> Fields {
         let mut settings = self.settings(part, &part.id.key, part.fields.contains_key("criteria"));
         let public_directory = format!("{directory}{PUBLIC_TESTS}");

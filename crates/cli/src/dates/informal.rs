@@ -51,7 +51,7 @@ pub(super) fn parse(text: &str, now: DateTime, direction: Direction) -> Option<(
             };
             today.checked_add(Span::new().days(days)).ok()?
         }
-        // A weekday in front of a date must be that date's weekday.
+        // In input such as `Tue Jan 19`, the date must really fall on that weekday.
         [first, ref rest @ ..] if days_until(first, today).is_some() => {
             parse_date(rest, today, direction).filter(|day| days_until(first, *day) == Some(0))?
         }
@@ -60,7 +60,7 @@ pub(super) fn parse(text: &str, now: DateTime, direction: Direction) -> Option<(
     Some((day, time))
 }
 
-/// Returns the position of the name that starts with `word`. The word needs at least three letters.
+/// Returns the index of the month or weekday in `names` that starts with `word`, which needs at least three letters.
 fn find_name(names: &[&str], word: &str) -> Option<i8> {
     let word = word.trim_end_matches('.');
     i8::try_from(names.iter().position(|name| word.len() >= 3 && name.starts_with(word))?).ok()
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn parses_coming_days() {
+    fn informal_future_dates_are_parsed() {
         for (text, expected) in [
             ("fri", "2027-01-01"),
             ("Friday at 5 pm", "2027-01-01 17:00:00"),
@@ -142,14 +142,14 @@ mod tests {
     }
 
     #[test]
-    fn parses_past_days() {
+    fn informal_past_dates_are_parsed() {
         for (text, expected) in [("fri", "2026-12-25"), ("sat", "2026-12-26"), ("Jan 19", "2026-01-19")] {
             assert_eq!(read(text, Direction::Past).as_deref(), Some(expected), "{text}");
         }
     }
 
     #[test]
-    fn rejects_impossible_dates() {
+    fn impossible_or_incomplete_dates_are_rejected() {
         for text in ["", "fr", "17:00", "Feb 30", "Mon Jan 19", "fri 13pm", "fri 25:00", "fri 5", "1 2", "Jan 19 27"] {
             assert_eq!(read(text, Direction::Future), None, "{text}");
         }

@@ -39,7 +39,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Returns the visible names in a directory. The name of a subdirectory ends with a slash.
+    /// Lists a directory's entries, except those that start with a dot. The name of a subdirectory ends with a slash.
     fn names_in(&self, directory: &str) -> BTreeSet<String> {
         let name = |path: &String| path[directory.len()..].split_inclusive('/').next().map(str::to_owned);
         self.paths_in(directory).iter().filter_map(name).filter(|name| !name.starts_with('.')).collect()
@@ -145,7 +145,7 @@ impl Reader<'_> {
     }
 }
 
-/// Returns a fault for each assignment whose stated points differ from those of its quiz or rubric.
+/// Returns an error for each assignment whose `points` setting differs from the total of its quiz or rubric.
 pub(super) fn wrong_points(stated: &Parts, course: &Course) -> Vec<Fault> {
     let mut faults = Vec::new();
     for (part, assignment) in stated.of_kind(Kind::Assignment).zip(&course.assignments) {

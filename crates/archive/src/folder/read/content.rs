@@ -61,10 +61,11 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Reads one material. Its settings are in `listed`, a table of the course file, or else in its front matter.
+    /// Reads one material. `listed` is its `[[material]]` table in `course.toml`, if it has one. Otherwise, its
+    /// settings come from its front matter.
     fn material(&mut self, path: &str, listed: Option<Table>) -> Result<()> {
         let bytes = read_file(&mut *self.source, path)?;
-        // A page that isn't UTF-8 can still have front matter.
+        // Use the text up to the first invalid byte, because a page that isn't valid UTF-8 can still have front matter.
         let text = if pages::is_page(path) { bytes.utf8_chunks().next().map_or("", |it| it.valid()) } else { "" };
         let front = pages::front_matter(text).map_err(|message| Problem::new(format!("{path}:1"), message))?;
         let (yaml, body) = (front.yaml.unwrap_or_default(), &text[front.len..]);
@@ -107,7 +108,7 @@ impl Reader<'_> {
         self.add(part, &table)
     }
 
-    /// Reads every file in `questions/`. New questions are numbered in this order.
+    /// Reads every TOML file in `questions/`. New questions are numbered in the order in which they are read.
     pub(super) fn questions(&mut self) {
         for path in self.files_of_type(QUESTIONS, "toml") {
             self.attempt(|reader| reader.question_file(&path));
@@ -129,7 +130,8 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// Reads every file in `announcements/`. New announcements are posted in the order of their keys.
+    /// Reads every Markdown file in `announcements/`, and sorts the announcements by `posted` date, then by key. New
+    /// announcements are posted in that order.
     pub(super) fn announcements(&mut self) {
         for path in self.files_of_type(ANNOUNCEMENTS, "md") {
             self.attempt(|reader| reader.announcement(&path));
