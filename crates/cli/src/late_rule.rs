@@ -1,4 +1,5 @@
-//! Describes late rules and allowances, and warns a student if submitting would cost points or units of an allowance.
+//! Describes the rules for late work, and warns a student if submitting would cost points or units of an allowance. An
+//! allowance is a budget that each student can spend, such as 3 late days.
 //!
 //! The cost comes from `lectern_grading::late_quote`, which uses the same code that calculates the grade.
 
@@ -12,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::{format, lateness, text};
 
-/// Formats units of an allowance, such as `2 late days` or `1 of the tokens`.
+/// Formats an amount of an allowance: `2 late days`, or `1 of the tokens` for an allowance named "tokens".
 pub fn units(count: u32, allowance: &str) -> String {
     match allowance {
         LATE_DAYS => text::count(count, "late day", "late days"),
@@ -20,7 +21,7 @@ pub fn units(count: u32, allowance: &str) -> String {
     }
 }
 
-/// Describes a student's allowances, such as `late-days 2 of 3, retakes 1 of 1`.
+/// Describes how much is left of each of a student's allowances, such as `late-days 2 of 3, retakes 1 of 1`.
 pub fn balances(all: &[v1::AllowanceBalance]) -> String {
     let balance = |it: &v1::AllowanceBalance| format!("{} {} of {}", text::clean(&it.name), it.left, it.units);
     all.iter().map(balance).collect::<Vec<_>>().join(", ")
@@ -32,7 +33,7 @@ pub fn other_balances(all: &[v1::AllowanceBalance]) -> Option<String> {
     (!others.is_empty()).then(|| format!("Left: {}", balances(&others)))
 }
 
-/// Describes a step, such as `10 % off for each day begun, down to 50 %`.
+/// Describes one step of a late penalty, such as `10 % off for each day begun, down to 50 %`.
 pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
     let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
     let amount = |hundredths: u32| match step.basis() {
@@ -62,8 +63,8 @@ pub fn describe_step(step: &v1::LateStep, working_days: bool) -> String {
     if step.after_seconds == 0 { cost } else { format!("after {}: {cost}", span(step.after_seconds)) }
 }
 
-/// Describes what late work costs. `budget` describes the allowance, such as late days, that is spent before any points
-/// are deducted.
+/// Describes what late work costs. If students spend an allowance before they lose points, `budget` is the text for
+/// that allowance, such as `2 late days left`.
 fn describe_cost(rule: &v1::LateRule, budget: Option<String>) -> Option<String> {
     let steps: Vec<String> = rule.steps.iter().map(|step| describe_step(step, rule.working_days)).collect();
     let after = if rule.refuse_unpaid {
@@ -109,7 +110,8 @@ pub fn describe(rule: &v1::LateRule, policy: &v1::GradingPolicy) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
 }
 
-/// Describes how a rule treats requests for an extension. Returns `None` if the staff decide all of them.
+/// Describes a late rule's policy on extension requests: either they aren't allowed, or short extensions are granted
+/// automatically. Returns `None` if staff decide every request.
 pub fn describe_extensions(rule: &v1::LateRule) -> Option<String> {
     let extensions = rule.extensions.as_ref()?;
     if extensions.no_requests {
@@ -134,7 +136,8 @@ pub fn describe_for_student(assignment: &v1::Assignment) -> Option<String> {
     describe_cost(rule, mine.late_days_left.map(|left| format!("{} left", units(left, &rule.allowance))))
 }
 
-/// Says what the student's next attempt costs, if the assignment is a retake that isn't paid for yet.
+/// Returns a notice of how much of an allowance the student spends by starting a retake. Returns `None` if the
+/// assignment isn't a retake, or if the student has already paid for it.
 pub fn retake_notice(assignment: &v1::Assignment) -> Option<String> {
     let retake = assignment.settings.as_ref()?.retake.as_ref()?;
     let left = assignment.late_terms.as_ref()?.retake_units_left?;
@@ -252,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn names_each_teammates_cost() {
+    fn late_warning_states_cost_for_each_teammate() {
         let cost = |team| {
             let team = assignment(rule(&[("steps", "deduct=20,every=1d"), ("team", team)]), &[1, 0]);
             cost_at(&team, DAY_MS, "This").unwrap()
@@ -270,13 +273,13 @@ mod tests {
     }
 
     #[test]
-    fn warns_if_late_work_needs_consent() {
+    fn warns_if_late_work_needs_instructor_approval() {
         let strict = assignment(rule(&[("when-empty", "refuse")]), &[1]);
         assert!(cost_at(&strict, DAY_MS + 1, "This").unwrap().contains("needs your instructor's consent"));
     }
 
     #[test]
-    fn quiz_warning_covers_the_time_limit() {
+    fn quiz_warns_if_attempt_could_end_late() {
         let quiz = assignment(rule(&[("steps", "deduct=20,every=1d")]), &[0]);
         assert_eq!(quiz_warning(&quiz, 600, -700_000), None);
         assert!(
@@ -286,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn describes_steps() {
+    fn rule_description_lists_every_penalty_step() {
         let steps = "deduct=10,every=1d,floor=40; after=2d,cap=40";
         let rule = rule(&[("steps", steps), ("days", "working"), ("closes", "5wd")]);
         assert_eq!(

@@ -1,7 +1,7 @@
 //! Saves copies of a student's assignments and public tests, for use while the cluster is unreachable.
 //!
-//! The copies belong to the current token, and signing out deletes them. Errors are ignored, because a missing copy
-//! only means that the data isn't available offline.
+//! The copies are tied to the current sign-in token, and signing out deletes them. Errors are ignored, because a
+//! missing copy only means that the data isn't available offline.
 
 use std::fs;
 use std::path::PathBuf;
@@ -13,13 +13,13 @@ use prost::Message as _;
 use crate::args::AssignmentRef;
 use crate::{Session, guest};
 
-/// Returns the path of the copy called `name`, or `None` for a guest, who has no files.
+/// Returns the path of the offline copy called `name`. Returns `None` on an SSH gate, where files aren't kept.
 fn path(session: &Session, name: &str) -> Option<PathBuf> {
     let hash = blake3::hash(format!("{}\n{name}", session.owner_of("")).as_bytes());
     (!guest::is_on()).then(|| session.profiles().dirs().offline().join(hash.to_hex().as_str()))
 }
 
-/// Saves a copy that only the user can read.
+/// Saves `bytes` for offline use under `name`, in a file that only the user can read.
 pub async fn save(session: &Session, name: &str, bytes: Vec<u8>) {
     let Some(path) = path(session, name) else { return };
     let write = move || {
@@ -31,7 +31,7 @@ pub async fn save(session: &Session, name: &str, bytes: Vec<u8>) {
     let _ = tokio::task::spawn_blocking(write).await;
 }
 
-/// Returns a saved copy.
+/// Returns the offline copy called `name`, if there is one.
 pub async fn read(session: &Session, name: &str) -> Option<Vec<u8>> {
     let path = path(session, name)?;
     tokio::task::spawn_blocking(move || fs::read(path).ok()).await.ok()?
@@ -51,7 +51,8 @@ pub async fn save_assignments(session: &Session, course: &str, assignments: &[v1
     save(session, &format!("assignments {course}"), list.encode_to_vec()).await;
 }
 
-/// Returns the saved copy of an assignment, or else its entry in the saved list.
+/// Returns the offline copy of an assignment. If it wasn't saved on its own, looks for it in the course's saved list of
+/// assignments.
 pub async fn assignment(session: &Session, assignment: &AssignmentRef) -> Option<v1::Assignment> {
     if let Some(bytes) = read(session, &format!("assignment {assignment}")).await {
         return v1::Assignment::decode(&*bytes).ok();

@@ -1,5 +1,5 @@
-//! Finds the files that a checker's preparation (installing its dependencies) depends on. Also packs the instructor's
-//! samples: the solution and the starter code.
+//! Finds the files that determine which dependencies a checker (an assignment's automatic tests) installs before it
+//! runs. Also zips the instructor's samples: the solution and the starter code.
 //!
 //! The files are chosen by a heuristic. A wrong guess is safe: it never gives an unapproved file access to the network,
 //! and runners detect the mistake.
@@ -16,11 +16,11 @@ use crate::scratch::Scratch;
 use crate::zip_file::{decode_entry_name, is_os_metadata};
 use crate::{Error, Result};
 
-/// Only this much of each file is read.
+/// The maximum number of bytes to read from one file in a zip archive.
 const MAX_TEXT_BYTES: u64 = 1 << 20;
-/// Only this much of all files together is read.
+/// The maximum total number of bytes to read from the files in a zip archive.
 const MAX_TOTAL_BYTES: u64 = 256 << 20;
-/// The files that list a project's packages, besides pip's requirements.
+/// The names of package manifests. pip's requirements files have no fixed name, so they are matched separately.
 const MANIFESTS: [&str; 10] = [
     "package.json",
     "package-lock.json",
@@ -61,7 +61,8 @@ impl Entry {
         Path::new(&self.name).extension().is_some_and(|end| end == "sh") || ENTRY_POINTS.contains(&self.file_name())
     }
 
-    /// Returns true for the scripts and the lists of packages that a person should read. Lock files are left out.
+    /// Returns true if a person who reviews the tests should read this file. That applies to scripts and package
+    /// manifests, but not to lock files.
     pub fn is_for_review(&self) -> bool {
         (self.is_script() || self.is_manifest()) && !self.file_name().contains("lock")
     }
@@ -103,12 +104,12 @@ pub fn digest(zip: &Path) -> Result<Vec<u8>> {
     Ok(blake3::hash(serde_json::json!(parts).to_string().as_bytes()).as_bytes().to_vec())
 }
 
-/// The instructor's solution and starter code, packed for runners.
+/// A temporary zip file with the instructor's solution and starter code, for the test runners.
 #[derive(Debug)]
 pub struct Samples(Scratch);
 
 impl Samples {
-    /// Packs the folders. Returns `None` if there are none.
+    /// Zips the solution and starter folders. Returns `None` if neither is given.
     pub fn pack(solution: Option<&Path>, starter: Option<&Path>) -> Result<Option<Self>> {
         let named = [("solution/", solution), ("starter/", starter)];
         let folders: Vec<(&str, &Path)> = named.into_iter().filter_map(|(name, path)| Some((name, path?))).collect();
@@ -130,7 +131,8 @@ impl Samples {
         LocalFile::named(self.zip(), lectern_proto::CHECKER_SAMPLES)
     }
 
-    /// Returns the [`digest`] of the samples, or nothing if they list no packages.
+    /// Returns the [`digest`] of the setup files in the solution and starter code. Returns an empty vector if neither
+    /// contains a package manifest.
     pub fn setup_digest(&self) -> Result<Vec<u8>> {
         let zip = self.zip();
         let entries = entries(File::open(&zip).map_err(|error| Error::io(&zip, error))?)?;

@@ -19,20 +19,20 @@ use crate::{Error, Result, Session, check, offline, output, runner, transfer};
 
 /// How long to wait for the cluster before using the saved tests.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
-/// The runner's option that approves the tests' setup.sh.
+/// The `lectern-runner` flag that allows it to run the tests' `setup.sh` script.
 pub const ALLOW_SETUP: &str = "--allow-setup";
 
-/// A run that is ready to start.
+/// A local run of the public tests, ready to start.
 pub struct Run {
     command: Command,
     /// Holds the tests and the copies of the student's files.
     scratch: Scratch,
-    /// The image that the tests run in, or empty.
+    /// The container image that the tests run in. Empty if they don't need one.
     image: String,
 }
 
 impl Run {
-    /// Fetches the tests, and copies the files that they run on.
+    /// Fetches the public tests, and copies them and the student's `files` into a temporary folder.
     pub async fn prepare(
         assignment: &AssignmentRef,
         files: Vec<LocalFile>,
@@ -93,7 +93,7 @@ pub async fn find(assignment: &AssignmentRef, session: &Session) -> Result<(v1::
     Ok((checker, public))
 }
 
-/// Returns true if this system can have a sandbox at all.
+/// Returns true if tests may be able to run locally. Their sandbox needs Linux, and isn't available on an SSH gate.
 pub fn can_run_here() -> bool {
     System::CURRENT == System::Linux && !crate::guest::is_on()
 }
@@ -123,7 +123,7 @@ async fn checker(assignment: &AssignmentRef, session: &Session) -> Result<Option
     Ok(fetched.checker)
 }
 
-/// Returns the archive of the tests. It is downloaded only if the saved copy differs.
+/// Returns the zip archive of the public tests. Only downloads it if the offline copy is missing or out of date.
 async fn archive(assignment: &AssignmentRef, file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
     let name = format!("tests {assignment}");
     let saved = offline::read(session, &name).await;
@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reports_runner_error() {
+    fn runner_error_is_read_from_stderr() {
         let parse = |stderr: &str| {
             let output = Output { status: ExitStatus::default(), stdout: Vec::new(), stderr: stderr.into() };
             parse_output(&output).unwrap_err().to_string()

@@ -10,7 +10,7 @@ use crate::{Error, Result, Session, check};
 
 /// How often to poll a run's status.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// How long to wait for the cluster to delete a run. The run expires anyway.
+/// How long to wait for the cluster to delete a cancelled test run. Giving up is safe, because runs also expire.
 const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
 /// Tells the student what happens to their files.
 pub const PRIVACY: &str = "Your work is deleted there after the run, and your instructor can't see it.";
@@ -23,11 +23,12 @@ pub struct RemoteRun {
 }
 
 impl RemoteRun {
-    /// Asks the cluster for a run.
+    /// Asks the cluster to create a test run for `files`, without uploading them yet.
     pub async fn begin(assignment: &AssignmentRef, files: Vec<LocalFile>, session: &Session) -> Result<Self> {
         let AssignmentRef { course, assignment: slug } = assignment.clone();
         let request = v1::BeginPublicRunRequest { course, assignment: slug, files: declare(&files, &|_| {}).await? };
-        // Bypass the retry journal, because repeating the command should start a new run instead of resuming this one.
+        // Call the client directly, so that the session doesn't record this request for a later retry. Repeating the
+        // command should start a new test run instead of resuming this one.
         let begun = session.client().call(request).await.map_err(|error| {
             if error.is_unknown_call() {
                 let message = "the server is too old to run tests without a submission; submit your work to test it";
@@ -58,14 +59,14 @@ impl RemoteRun {
         }
     }
 
-    /// Deletes the run and its files, if the cluster answers soon.
+    /// Asks the cluster to delete the test run and its files. Ignores errors, and gives up after `CANCEL_TIMEOUT`.
     pub async fn cancel(&self, session: &Session) {
         let request = v1::DeletePublicRunRequest { run_id: self.upload.upload_id.clone() };
         let _ = tokio::time::timeout(CANCEL_TIMEOUT, session.call(request)).await;
     }
 }
 
-/// Formats the rest of the quota, such as `19 of 20 runs a day left`.
+/// Formats how many test runs the student has left, such as `19 of 20 runs a day left`.
 pub fn runs_left(run: &v1::PublicRun) -> String {
     format!("{} of {} runs a day left", run.runs_left, run.runs_per_day)
 }

@@ -24,10 +24,11 @@ pub fn component(name: &str) -> String {
     if is_portable(name) { name.to_owned() } else { with_hash_suffix(name) }
 }
 
-/// Returns a safe replacement if this path component would turn its parent folder into a repository. Returns `None` for
-/// any other name.
+/// Returns a safe replacement for a name like `.git`, `.hg` or `HEAD`, which could make its parent folder look like a
+/// repository. Returns `None` for any other name.
 ///
-/// Git and Mercurial run commands from a repository's configuration, even when a shell only displays its status.
+/// Git and Mercurial run commands from a repository's configuration, even when a shell prompt only displays the
+/// repository's status.
 pub fn escape_repository_name(name: &str) -> Option<String> {
     let is_folder = ["git", "hg"].iter().any(|stem| names::is_alias_of_dot_folder(name, stem));
     (is_folder || name.eq_ignore_ascii_case("head")).then(|| with_hash_suffix(name))
@@ -65,9 +66,11 @@ pub fn path(name: &str) -> String {
     if parts.is_empty() { component("") } else { parts.join("/") }
 }
 
-/// Like [`path`], but changes only the names that `system` can't store and those that would create a repository.
+/// Like [`path`], but only renames components that are invalid on the operating system `system`, and those like `.git`
+/// that would create a repository.
 ///
-/// The result for Linux must not change, because generated commits contain these names.
+/// The result for Linux must stay the same across versions, because the git commits that Lectern generates contain
+/// these names.
 pub fn local_path(system: System, name: &str) -> String {
     let escape = |part: &str| {
         let escaped = escape_repository_name(part);
@@ -81,9 +84,10 @@ pub fn local_path(system: System, name: &str) -> String {
 /// Chooses the paths of the files that are saved into one folder, so that no file replaces another.
 pub struct LocalNames {
     system: System,
-    /// The requested path of each file, by the comparison key of its chosen path.
+    /// Maps the path chosen for each file to the path that was requested for it. Keys are normalised with
+    /// `names::comparison_key`, so paths that the operating system treats as equal have the same key.
     files: HashMap<String, String>,
-    /// The comparison keys of the folders that hold these files.
+    /// The folders in the paths chosen so far, normalised with `names::comparison_key`.
     folders: HashSet<String>,
 }
 
@@ -99,8 +103,9 @@ impl LocalNames {
         self.make_unique(&local_path(self.system, name))
     }
 
-    /// Adds a suffix to each part of a safe path that collides with an earlier file or folder on this system. Folders
-    /// that differ only in case or Unicode form are merged.
+    /// Makes an already sanitised `path` unique, by adding a hash suffix to each component that collides with an
+    /// earlier file or folder. Two folders that the operating system treats as equal, such as `Docs` and `docs`, are
+    /// merged instead.
     pub fn make_unique(&mut self, path: &str) -> String {
         let mut chosen = String::new();
         let mut parts = path.split('/').peekable();
@@ -118,7 +123,8 @@ impl LocalNames {
         chosen
     }
 
-    /// Reserves `path` for a requested file, or for a folder if `file` is `None`. Returns false if it is taken.
+    /// Reserves `path`, or returns false if it is taken. For a file, `file` is the path that was originally requested.
+    /// For a folder, it is `None`.
     fn claim(&mut self, path: &str, file: Option<&str>) -> bool {
         let key = names::comparison_key(self.system, path);
         match file {
@@ -214,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn local_path_changes_only_what_it_must() {
+    fn local_path_only_renames_invalid_or_git_names() {
         for name in ["sub/c:outside.txt", "why?.txt", "nul.tar.gz", "end./a", r"..\..\up"] {
             assert_eq!(local_path(System::Linux, name), name);
             assert_eq!(local_path(System::Windows, name), path(name));
@@ -254,14 +260,14 @@ mod tests {
                 choose(["Docs", "docs/x", "docs/y"]),
                 ["Docs".to_owned(), format!("{folder}/x"), format!("{folder}/y")]
             );
-            // The name with the suffix may be taken too.
+            // `Docs` collides with the folder `docs`, and its usual replacement name is taken too.
             assert_ne!(choose([file.as_str(), "docs/x", "Docs"])[2], file);
         }
     }
 
     proptest! {
         #[test]
-        fn every_system_accepts_local_paths(name in r"(nul|COM1|\.git|a|[./\\:? ~]){0,8}") {
+        fn local_paths_are_valid_on_every_os(name in r"(nul|COM1|\.git|a|[./\\:? ~]){0,8}") {
             for system in System::ALL {
                 let path = local_path(system, &name);
                 let is_safe = |part: &str| names::problem(system, part).is_none() && escape_repository_name(part).is_none();
@@ -270,7 +276,7 @@ mod tests {
         }
 
         #[test]
-        fn results_are_distinct_and_portable(one in "[aA.~:?0-9 con]{0,12}", other in "[aA.~:?0-9 con]{0,12}") {
+        fn sanitised_names_are_distinct_and_portable(one in "[aA.~:?0-9 con]{0,12}", other in "[aA.~:?0-9 con]{0,12}") {
             let (first, second) = (component(&one), component(&other));
             prop_assert_eq!(one.to_lowercase() == other.to_lowercase() || first.to_lowercase() != second.to_lowercase(), true);
             prop_assert!(!first.is_empty() && !first.ends_with([' ', '.']) && !first.chars().any(is_reserved_char));

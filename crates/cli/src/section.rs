@@ -1,4 +1,4 @@
-//! Limits a list to one section.
+//! Filters a command's list by course section, such as one lab group.
 //!
 //! The filtering is done by the client, so it works for every list and with older servers.
 
@@ -23,7 +23,8 @@ pub struct Section {
 }
 
 impl Section {
-    /// Returns the sections that have students, ordered by name. A TA belongs to the sections that they are limited to.
+    /// Returns the course sections that have students, ordered by name. A TA whose access is limited to certain
+    /// sections counts as a member of those sections.
     pub fn all(members: &[v1::Enrollment]) -> Vec<Self> {
         let (mut user_ids, mut with_students) = (BTreeMap::<&String, BTreeSet<String>>::new(), BTreeSet::new());
         for member in members {
@@ -49,7 +50,7 @@ impl Section {
     }
 }
 
-/// A row of a list that can be limited to a section.
+/// A list row that can be filtered by course section.
 pub trait InSection {
     /// Returns true if the row concerns the section.
     fn is_in(&self, section: &Section) -> bool;
@@ -104,7 +105,7 @@ pub struct SectionArg {
 }
 
 impl SectionArg {
-    /// Looks up the section and its members. Returns `None` if the option wasn't given.
+    /// Fetches the section named by `--section`, with its members. Returns `None` if `--section` wasn't given.
     pub async fn load(&self, course: &str, session: &Session) -> Result<Option<Section>> {
         let Some(typed) = self.section.as_deref().map(str::trim) else { return Ok(None) };
         let known = session.call(v1::ListSectionsRequest { course: course.into() }).await?.sections;
@@ -124,7 +125,7 @@ impl SectionArg {
         Ok(Some(section.unwrap_or_else(|| Section { name: found.name.clone(), ..Section::default() })))
     }
 
-    /// Keeps the rows of the section. Keeps all rows if the option wasn't given.
+    /// Returns the rows that belong to the section named by `--section`, or all rows if none was named.
     pub async fn filter<T: InSection>(&self, course: &str, mut rows: Vec<T>, session: &Session) -> Result<Vec<T>> {
         if let Some(section) = self.load(course, session).await? {
             rows.retain(|row| row.is_in(&section));
@@ -132,7 +133,7 @@ impl SectionArg {
         Ok(rows)
     }
 
-    /// Fails if the option was given and the assignment hides its students' names.
+    /// Fails if `--section` was given for an assignment that is graded anonymously.
     pub async fn require_names(&self, target: &AssignmentRef, session: &Session) -> Result<()> {
         if self.section.is_some() && assignment::get(target, session).await?.names_hidden {
             return Err(Error::usage(format!("{target} is graded anonymously, so its sections are hidden")));
@@ -147,7 +148,8 @@ impl SectionArg {
     }
 }
 
-/// Fails if the server is older than version 0.3. It would ignore the sections, and show the content to everyone.
+/// Fails if the server is too old (before version 0.3) to restrict an assignment or announcement to certain sections.
+/// Such a server would ignore the restriction, and show the content to the whole course.
 pub async fn require_audiences(session: &Session) -> Result<()> {
     if session.status().await?.feature_level >= AUDIENCE_LEVEL {
         return Ok(());
@@ -156,7 +158,8 @@ pub async fn require_audiences(session: &Session) -> Result<()> {
     Err(Error::refused(Code::FailedPrecondition, "WRONG_STATE", message))
 }
 
-/// Describes an audience, such as `for Lab 101, Lab 102`. Returns `None` if it is the whole course.
+/// Describes which sections something is for, such as `for Lab 101, Lab 102`. Returns `None` if `sections` is empty,
+/// which means the whole course.
 pub fn audience(sections: &[String]) -> Option<String> {
     (!sections.is_empty()).then(|| format!("for {}", text::clean(&sections.join(", "))))
 }

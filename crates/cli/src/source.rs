@@ -5,7 +5,7 @@ use lectern_proto::v1;
 
 use crate::{Result, Session, rubric, text, transfer};
 
-/// Larger files are not shown, except for notebooks.
+/// The size of the largest file that is displayed. Notebooks have their own limit.
 const MAX_TEXT_BYTES: u64 = 512 << 10;
 
 /// A text and the comments on its lines.
@@ -15,7 +15,7 @@ pub struct Source {
     pub text: Option<String>,
     /// Whether the text is a rendered notebook, which has its own line numbers.
     pub is_notebook: bool,
-    /// The comments in line order, each with its line in `text`, counted from 1.
+    /// The graders' comments, sorted by line. Each is paired with its 1-based line number in `text`.
     pub comments: Vec<(usize, v1::LineComment)>,
 }
 
@@ -25,7 +25,7 @@ impl Source {
         Self::new(Some(&submission.text), None, comments_on(submission, ""))
     }
 
-    /// Downloads a file, and places `comments` in it.
+    /// Downloads a submitted file, and attaches `comments` to the lines that they refer to.
     pub async fn fetch(file: &v1::FileRef, comments: Vec<v1::LineComment>, session: &Session) -> Result<Self> {
         if file.size > if is_notebook(&file.name) { MAX_NOTEBOOK_BYTES } else { MAX_TEXT_BYTES } {
             return Ok(Self::new(None, None, comments));
@@ -33,7 +33,7 @@ impl Source {
         Ok(Self::decode(&file.name, &transfer::download_bytes(file, session).await?, comments))
     }
 
-    /// Decodes a file's content, and places `comments` in it.
+    /// Decodes a file's content, and attaches `comments` to the lines that they refer to.
     pub fn decode(name: &str, bytes: &[u8], comments: Vec<v1::LineComment>) -> Self {
         if let Some(Ok(notebook)) = is_notebook(name).then(|| Notebook::read(bytes)) {
             return Self::new(Some(notebook.text()), Some(&notebook), comments);
@@ -45,7 +45,7 @@ impl Source {
 
     fn new(content: Option<&str>, notebook: Option<&Notebook>, comments: Vec<v1::LineComment>) -> Self {
         let line_of = |&v1::LineComment { cell, line, .. }: &v1::LineComment| match notebook {
-            // A comment without a cell refers to a line of the notebook's JSON.
+            // If a comment names no notebook cell (`cell` is 0), its line number refers to the raw JSON file.
             Some(notebook) => {
                 let position = notebook.at_file_line(line).filter(|_| cell == 0);
                 notebook.line_of(position.unwrap_or(CellLine { cell, line })).unwrap_or(1)
@@ -69,7 +69,8 @@ pub fn comments_on(submission: &v1::Submission, file_id: &str) -> Vec<v1::LineCo
     submission.line_comments.iter().filter(|comment| comment.file_id == file_id).cloned().collect()
 }
 
-/// Formats each line comment below the line that it is about. A line that can't be fetched is left out.
+/// Formats each of the graders' line comments below a quote of the line that it refers to. If that line can't be
+/// fetched, the comment appears without a quote.
 pub async fn quoted_comments(submission: &v1::Submission, session: &Session) -> Vec<String> {
     let mut sources = vec![Source::of_text(submission)];
     for file in &submission.files {
@@ -95,13 +96,13 @@ mod tests {
     }
 
     #[test]
-    fn quotes_commented_line() {
+    fn comment_is_matched_to_its_source_line() {
         let source = Source::decode("a.py", b"a = 1\r\nb = 2\r\n", vec![comment(0, 9), comment(0, 2)]);
         assert_eq!([2, 9].map(|line| source.quote(&comment(0, line))), [Some("b = 2"), None]);
     }
 
     #[test]
-    fn places_comment_in_notebook_cell() {
+    fn comment_is_matched_to_line_in_notebook_cell() {
         let cells = br#"{"cells": [{"cell_type": "code", "source": "x = 1\ny = 2"}]}"#;
         let source = Source::decode("walk.ipynb", cells, vec![comment(1, 2)]);
         assert!(source.quote(&comment(1, 2)).unwrap().ends_with("y = 2"));

@@ -8,7 +8,7 @@ use crate::section::SectionArg;
 use crate::table::{cut, keep};
 use crate::{Result, Session, json, late_rule, pages, text};
 
-/// Lists the requests that the caller may see.
+/// Prints the extension requests that the signed-in user may see.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
     let all = pages::all(session, |page_token| v1::ListTimeRequestsRequest {
         course: scope.course.clone(),

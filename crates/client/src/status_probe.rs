@@ -6,8 +6,8 @@ use lectern_proto::v1::GetStatusResponse;
 
 use crate::{Client, ClientError};
 
-/// After a node fails to answer, it is tried last for this long. Otherwise, a leader behind a firewall would delay
-/// every probe.
+/// How long a node that failed to answer stays at the end of the list of nodes to ask. Without this, a leader that is
+/// blocked by a firewall would delay every probe.
 const AVOID_FOR: Duration = Duration::from_secs(40);
 
 /// One node's view of the cluster.
@@ -48,8 +48,9 @@ impl StatusProbe {
     /// Fetches the status from the node that serves this client's reads, or from the leader if `prefer_leader` is set.
     /// Only the leader knows the commit latency and the followers' progress.
     ///
-    /// A node without a leader may be on the small side of a partition. If no node has a leader, returns the view of
-    /// the node that reaches the most peers. Fails if no node answers.
+    /// If that node knows of no leader, it may be on the minority side of a partition, so the other nodes are asked
+    /// too. If none knows of a leader, returns the view of the node that reaches the most peers. Fails if no node
+    /// answers.
     pub async fn sample(&mut self, prefer_leader: bool) -> Result<StatusSample, ClientError> {
         self.failed.retain(|(_, at)| at.elapsed() < AVOID_FOR);
         let mut addresses = self.client.addresses();

@@ -4,7 +4,7 @@ use lectern_client::StatusProbe;
 
 use crate::support::Cluster;
 
-/// Takes a sample, and returns the nodes that were asked and the leader that was reported.
+/// Probes the cluster's status once. Returns the indexes of the nodes that were asked, and the reported leader's id.
 async fn sample(cluster: &Cluster, probe: &mut StatusProbe, prefer_leader: bool) -> (Vec<usize>, Option<u64>) {
     let leader = probe.sample(prefer_leader).await.unwrap().leader();
     (std::mem::take(&mut cluster.world().status_calls), leader)
@@ -29,7 +29,7 @@ async fn asks_next_node_if_first_is_partitioned() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn fails_only_if_no_node_answers() {
+async fn probe_fails_only_if_no_node_answers() {
     let cluster = Cluster::start(2);
     let mut probe = StatusProbe::new(cluster.client(&[0, 1]));
     cluster.kill(0);

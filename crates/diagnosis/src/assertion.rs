@@ -7,7 +7,7 @@ use crate::program::{Program, Statement, to_lines};
 use crate::syntax::{is_name_char, names, number, tokens};
 use crate::{Cause, Diagnosis, clip, quote, suspects};
 
-/// The maximum number of a function's statements that are ranked.
+/// The maximum number of statements to consider as the cause of a failed assertion.
 const MAX_STEPS: usize = 100;
 
 pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis> {
@@ -16,7 +16,8 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
     let compared = message.split_once(" differ: ").map_or(message, |(_, rest)| rest);
     let is_source = plain_assertion(output) == Some(message);
     let sides = compared.split_once(" == ").or_else(|| compared.split_once(" != ").filter(|_| !is_source));
-    // Search the most specific lines first: pytest's `where` line, and the assertion itself.
+    // Find the student's function that the test calls. Search the lines most likely to name it first: the assertion
+    // itself, and pytest's `where 3 = f(1)` line.
     let is_specific = |line: &&str| line.contains("where ") || line.contains("assert");
     let mentioned = output.lines().filter(is_specific).chain(output.lines()).flat_map(names);
     let function = mentioned.take(2_000).find_map(|name| program.function(name));
@@ -44,7 +45,7 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
         "Work the result out by hand for the test's arguments. At which step does your code get something else?"
     };
     let calls = output.lines().filter_map(|line| line.split_once("+  where ")).map(|(_, call)| clip(call));
-    // A traceback shows the assertion's source, which has the arguments.
+    // For unittest, quote the `self.assert…` line from the traceback, because it shows the test's arguments.
     let calls = calls.chain(output.lines().map(str::trim).filter(|line| line.starts_with("self.assert")).map(clip));
     let mut found = Diagnosis {
         cause: Cause::Assertion,
@@ -61,7 +62,8 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
     Some(found)
 }
 
-/// Returns a function's statements, the likeliest cause of the difference between `sides` first.
+/// Returns the statements of the function defined at `head` and of the functions that it calls, most suspicious first.
+/// `sides` holds the two values that the failed assertion compared.
 fn ranked_steps<'s, 'a>(
     program: &'s Program<'a>,
     head: &Statement<'a>,
@@ -72,7 +74,7 @@ fn ranked_steps<'s, 'a>(
         it.emptied_variable().is_some() || it.code().mask.chars().all(|c| is_name_char(c) || " =".contains(c))
     };
     let mut steps = program.body_with_callees(head);
-    // Docstrings have no names.
+    // Drop `else` lines and docstrings. A docstring contains no identifiers, so its `keyword()` is empty.
     steps.retain(|it| !matches!(it.keyword(), "" | "else"));
     steps.truncate(MAX_STEPS);
     steps.sort_by_cached_key(|it| {
@@ -82,7 +84,8 @@ fn ranked_steps<'s, 'a>(
     steps
 }
 
-/// Returns pieces of code, without spaces, that often cause this kind of difference. The likeliest comes first.
+/// Returns code fragments that often explain why the compared values `left` and `right` differ, likeliest first. For
+/// example, a list in the wrong order suggests `sort`. The fragments contain no spaces.
 fn related_code(left: &str, right: &str) -> &'static [&'static str] {
     let strings = |side: &str| side.split('\'').skip(1).step_by(2).map(str::to_owned).collect::<BTreeSet<_>>();
     let has_only_letters = |side: &str| strings(side).iter().all(|it| it.chars().count() == 1);
@@ -96,7 +99,7 @@ fn related_code(left: &str, right: &str) -> &'static [&'static str] {
     } else if left.starts_with('[') {
         &["[:", "[0:", "[1:", "range(", "append(", "return"]
     } else if left.contains('(') {
-        // This is the source of a call, so its value is unknown.
+        // `left` is source code like `f(3)` and not a value, so just look for common off-by-one mistakes.
         &[")-1", "range(1,", "[1:]", "[:-1]"]
     } else if strings(left) == strings(right) {
         &["]=0", "]=", "]+="]

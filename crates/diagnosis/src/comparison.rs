@@ -35,7 +35,8 @@ impl<'a> Comparison<'a> {
 
     fn parse_sections(output: &'a str) -> Option<Self> {
         let expected = find_label(output, 0, &EXPECTED_LABELS)?;
-        // Try the runner's own label first, because the expected output may have a line like `Output: 3`.
+        // Look for `Actual:`, which Lectern's test runner prints, before the other labels. Otherwise, a line like
+        // `Output: 3` inside the expected output could be mistaken for a label.
         let actual = find_label(output, expected.1, &ACTUAL_LABELS[..1])
             .or_else(|| find_label(output, expected.1, &ACTUAL_LABELS))
             .or_else(|| find_label(output, 0, &ACTUAL_LABELS))?;
@@ -89,8 +90,8 @@ impl<'a> Comparison<'a> {
     }
 }
 
-/// Finds the first line from byte `from` on that starts with a label and a colon. Returns the offsets of the line and
-/// of the text after the colon.
+/// Finds the first line that starts with one of `labels` and a colon, searching from byte offset `from`. Returns the
+/// offsets of that line and of the text after the colon.
 fn find_label(output: &str, from: usize, labels: &[&str]) -> Option<(usize, usize)> {
     let mut start = 0;
     for line in output.split_inclusive('\n') {
@@ -105,8 +106,8 @@ fn find_label(output: &str, from: usize, labels: &[&str]) -> Option<(usize, usiz
     None
 }
 
-/// Removes the prompts that the expected output doesn't have. Typed input isn't echoed in a test, so a prompt ends up in
-/// front of the next output.
+/// Strips input prompts from the start of `actual`, unless `expected` starts with them too. Input isn't echoed in a
+/// test, so a prompt ends up on the same line as the next output, as in `Minutes: 2 h`.
 pub(crate) fn without_prompts<'a>(actual: &'a str, expected: &str, prompts: &[&str]) -> &'a str {
     let is_unexpected = |prompt: &str| !expected.starts_with(prompt);
     let mut rest = actual;
@@ -165,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn simple_pattern_becomes_text() {
+    fn simple_regex_is_converted_to_sample_text() {
         let text = |expected| Comparison { preamble: "", input: "", expected, actual: "" }.expected_text("1 x 200");
         assert_eq!(text(r"^(Cents: *)?2 x 200\s+1 x 50$").as_deref(), Some("2 x 200\n1 x 50"));
         assert_eq!(text(r"^\d+ x"), None);

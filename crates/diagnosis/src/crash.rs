@@ -5,7 +5,7 @@ use crate::program::{Program, Statement, to_lines};
 use crate::syntax::names;
 use crate::{Cause, CodeLine, Diagnosis, MAX_LINES, clip, quote, suspects};
 
-/// The maximum number of loops that are checked for being endless.
+/// The maximum number of `while` loops to examine when looking for an infinite loop.
 const MAX_LOOPS: usize = 100;
 
 pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diagnosis> {
@@ -28,7 +28,8 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
             explanation += " `argv` holds the command's arguments, which are not the same as typed input.";
         } else if error.message.starts_with("IndexError") {
             let head = program.innermost_loop(statement);
-            // If the index is used as the loop gives it, the loop goes too far.
+            // If the index is just the loop variable, as in `items[i]`, the loop's range is probably too long. In that
+            // case, point at the loop first.
             let mut indexes = statement.code().text.split('[').skip(1).filter_map(|rest| rest.split(']').next());
             let is_loop_first = head.is_some_and(|head| indexes.all(|index| head.mentions(index)));
             let at = if is_loop_first { 0 } else { lines.len() };
@@ -42,7 +43,7 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         let name = names(rest).next().unwrap_or_default();
         lines.extend(to_lines(program.statements.iter().filter(|it| it.mentions(name))));
     } else {
-        // A crash has no location, but the compiler may have warned about its cause.
+        // A crash such as a segfault has no line number, so point at the lines that the compiler warned about.
         let warnings = output.lines().filter(|line| line.contains(": warning: ")).flat_map(locations);
         lines.extend(warnings.filter_map(|location| program.line_at(&location)));
     }
@@ -65,7 +66,8 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
     Some(found)
 }
 
-/// If a name has no value because its only assignment has a condition, returns the condition and the assignment.
+/// Checks whether Python reports a variable as undefined because its only assignment is in a conditional block that
+/// didn't run. If so, returns the condition and the assignment.
 fn skipped_assignment<'s, 'a>(
     message: &str,
     program: &'s Program<'a>,
@@ -132,7 +134,7 @@ pub(crate) fn diagnose_limit(output: &str, program: &Program<'_>) -> Option<Diag
     };
     let with_updates = |head| {
         let is_update = |it: &&Statement<'_>| names(Statement::code(head).mask).any(|name| it.may_change(name));
-        // A copied value may be the one that the variable already has.
+        // List plain copies like `low = middle` first. They may leave the variable unchanged, so the loop never ends.
         let (copies, others): (Vec<_>, Vec<_>) =
             program.body(head).into_iter().filter(is_update).partition(|it| it.is_copy());
         to_lines(copies.into_iter().chain([head]).chain(others))

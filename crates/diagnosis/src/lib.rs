@@ -31,7 +31,7 @@ use crate::program::Program;
 /// The prefix of the instructor's hint. If a failed test has a hint, it is the first line of the test's output.
 pub const HINT_PREFIX: &str = "Hint from your instructor: ";
 
-/// The `style` of a tutor's answer that consists only of a diagnosis.
+/// The value of the `style` field when the tutor answers with only a rule-based diagnosis.
 pub const RULES_STYLE: &str = "rules";
 
 /// The maximum number of lines that a diagnosis points at.
@@ -90,7 +90,7 @@ pub enum Cause {
     Wording,
     /// The output has a wrong value.
     Value,
-    /// The output has a wrong value, which comes from a variable that its loop never changes.
+    /// The output has a wrong value because a loop never updates a variable that the value depends on.
     NeverChanges,
     /// No rule applies.
     #[default]

@@ -2,7 +2,7 @@
 
 use crate::{Cause, Diagnosis, SourceFile, quote};
 
-/// The name under which tests get a submission's text.
+/// The name of the file that tests receive when a student submits text instead of files.
 const TEXT_FILE: &str = "submission.txt";
 /// The maximum number of submitted files to list.
 const MAX_LISTED: usize = 8;

@@ -1,20 +1,21 @@
 //! Finds the statement that printed a line of output, and the expression behind each value in the line.
 //!
-//! Each statement that prints or builds a string becomes a template of fixed tokens and values. The template that
-//! matches the most fixed tokens wins. A value matches one token.
+//! Each statement that prints or builds a string becomes a template. For example, `print(n, "days")` becomes the value
+//! `n`, which matches any one token, and the fixed token `days`. The template that matches the most fixed tokens of the
+//! line wins.
 
 use crate::program::{Program, Statement};
 use crate::syntax::{Code, tokens};
 
-/// Functions whose first argument is a format with `%`.
+/// Functions whose first argument is treated as a `printf`-style format string.
 const PRINTF: [&str; 3] = ["printf", "puts", "println"];
 
-/// A part of a template.
+/// One part of a template, which describes the output of a print statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Part {
     /// A token of fixed text.
     Text(String),
-    /// The value of this expression.
+    /// A printed value. Holds the source code of its expression.
     Value(String),
     /// A line break.
     Break,
@@ -75,7 +76,7 @@ pub(crate) fn find_printer<'s, 'a>(
     best.map(|(_, printer)| printer).or_else(repeated_print).or_else(only_print)
 }
 
-/// Returns true if the statement is a Python `print` with `end`. A loop uses that to print many values in one line.
+/// Returns true for a Python `print` with an `end=` argument, which loops use to print many values on one line.
 pub(crate) fn continues_line(statement: &Statement<'_>) -> bool {
     let is_end = |it: &Code<'_>| it.mask.split_once('=').is_some_and(|(name, _)| name.trim() == "end");
     statement.code().arguments("print").is_some_and(|arguments| arguments.iter().any(is_end))
@@ -87,7 +88,8 @@ pub(crate) fn is_line_break(statement: &Statement<'_>) -> bool {
     statement.keyword() == "print" && !continues_line(statement) && is_blank()
 }
 
-/// Matches a template against a part of `line` that includes `position`. Returns a score and each token's expression.
+/// Matches a print statement's `template` against the tokens of an output `line`, around the token at `position`.
+/// Returns a score (higher is better), and the expression that produced each token.
 fn match_template(template: &[Part], line: &[&str], position: usize) -> Option<(usize, Vec<Option<String>>)> {
     let is_text = |part: &&Part| matches!(part, Part::Text(_));
     let fixed = template.iter().filter(is_text).count();
@@ -134,7 +136,8 @@ fn template(statement: &Statement<'_>) -> Vec<Part> {
     if parts.iter().any(|part| matches!(part, Part::Text(_))) { parts } else { Vec::new() }
 }
 
-/// Converts a Python expression: a string, a formatted string, a concatenation or a value.
+/// Splits a printed Python expression into fixed text and values. Understands string literals, formatted strings and
+/// concatenation. Anything else becomes a single value.
 fn expression_parts(expression: Code<'_>) -> Vec<Part> {
     let terms = expression.split('+');
     if terms.iter().all(|term| term.leading_string().is_none()) {
@@ -172,7 +175,7 @@ fn text_parts(literal: &str) -> Vec<Part> {
     parts
 }
 
-/// Converts an f-string, or a string for `format` with its arguments.
+/// Splits a Python f-string or `str.format` string into fixed text and values.
 fn brace_parts(mut text: &str, arguments: &[Code<'_>]) -> Vec<Part> {
     let (mut parts, mut unnamed) = (Vec::new(), arguments.iter());
     while let Some((before, rest)) = text.split_once('{')
@@ -192,7 +195,7 @@ fn brace_parts(mut text: &str, arguments: &[Code<'_>]) -> Vec<Part> {
     parts
 }
 
-/// Converts a format with `%`, as in C's `printf`.
+/// Splits a `printf`-style format string into fixed text and values.
 fn percent_parts(mut text: &str, arguments: &[Code<'_>]) -> Vec<Part> {
     let (mut parts, mut arguments) = (Vec::new(), arguments.iter());
     while let Some((before, rest)) = text.split_once('%')

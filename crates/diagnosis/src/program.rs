@@ -34,7 +34,7 @@ const READERS: [&str; 13] = [
     "get_string",
 ];
 
-/// One statement, or the head of a block.
+/// One statement, or a block's head: the line that opens the block, such as `if x > 0:`.
 #[derive(Debug)]
 pub(crate) struct Statement<'a> {
     /// The position in [`Program::statements`].
@@ -105,7 +105,7 @@ impl Statement<'_> {
         names(&self.mask).nth(1).filter(|_| self.keyword() == "def")
     }
 
-    /// Splits an assignment or a Python `for` into its targets and its source.
+    /// Splits `a = b`, or Python's `for a in b`, into the target `a` and the source `b`.
     pub fn assignment(&self) -> Option<(Code<'_>, Code<'_>)> {
         let code = self.code();
         if self.is_python && self.mask.starts_with("for ") {
@@ -201,7 +201,7 @@ impl<'a> Program<'a> {
         self.statements[..statement.index].last().filter(|it| it.file == statement.file)
     }
 
-    /// Returns the heads of the blocks around a statement, innermost first.
+    /// Returns the opening lines (`if`, `for`, `def` and so on) of the blocks around a statement, innermost first.
     pub fn enclosing(&self, statement: &Statement<'a>) -> Vec<&Statement<'a>> {
         let (mut indent, mut heads) = (statement.indent, Vec::new());
         for before in self.statements[..statement.index].iter().rev().take_while(|it| it.file == statement.file) {
@@ -219,7 +219,7 @@ impl<'a> Program<'a> {
         self.statements[head.index + 1..].iter().take_while(is_inside).collect()
     }
 
-    /// Returns the head of the nearest loop around a statement.
+    /// Returns the opening line of the innermost loop around a statement.
     pub fn innermost_loop(&self, statement: &Statement<'a>) -> Option<&Statement<'a>> {
         self.enclosing(statement).into_iter().find(|it| it.is_loop())
     }
@@ -235,7 +235,7 @@ impl<'a> Program<'a> {
         body
     }
 
-    /// Returns how often a name occurs. Strings are searched too, because of f-strings.
+    /// Counts the occurrences of `name` in the program. Includes string literals, since an f-string can use a variable.
     pub fn count_mentions(&self, name: &str) -> usize {
         self.statements.iter().flat_map(|it| names(it.text)).filter(|it| *it == name).count()
     }
@@ -245,7 +245,7 @@ impl<'a> Program<'a> {
         self.statements.iter().find(|it| it.defined_function() == Some(name))
     }
 
-    /// Returns the statements that define `name` as seen from the statement `user`, nearest first. If `name` is a
+    /// Returns the assignments that may give `name` its value in the statement `user`, nearest first. If `name` is a
     /// function, returns its `return` statements, or its `def` line if it has none.
     pub fn definitions(&self, name: &str, user: &Statement<'a>) -> Vec<&Statement<'a>> {
         if let Some(head) = self.function(name) {
@@ -260,7 +260,8 @@ impl<'a> Program<'a> {
         before.into_iter().rev().chain(after.into_iter().filter(|_| is_nested)).collect()
     }
 
-    /// Returns the statements that the value of `expression` in `user` depends on, nearest first.
+    /// Traces where the value of `expression` comes from. `user` is the statement that contains the expression. Returns
+    /// the statements that contribute to the value, nearest first.
     pub fn origins(&self, expression: &str, user: &Statement<'a>) -> Vec<&Statement<'a>> {
         let mut found: Vec<&Statement<'a>> = Vec::new();
         self.add_definitions(expression, user, &mut found);
@@ -285,7 +286,7 @@ impl<'a> Program<'a> {
     /// elements.
     pub fn list_behind(&self, expression: &str, user: &Statement<'a>) -> Option<(&Statement<'a>, Vec<&str>)> {
         let mut name = expression.split('[').next()?.trim();
-        // Follow a few steps, as from `coin` through `for coin in coins` to `coins = [...]`.
+        // Follow up to three assignments back, for example from `coin` to `for coin in coins` to `coins = [...]`.
         for _ in 0..3 {
             let definition = *self.definitions(name, user).first()?;
             let (_, source) = definition.assignment()?;

@@ -19,7 +19,7 @@ const MAX_FILES: usize = 8;
 /// A question about a failed test. `Display` writes the message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TestQuestion {
-    /// The student's own words.
+    /// The question that the student typed.
     pub words: String,
     /// The test's name.
     pub test: String,
@@ -30,7 +30,7 @@ pub struct TestQuestion {
 }
 
 impl TestQuestion {
-    /// The words that are sent if the student adds none.
+    /// The question to send if the student doesn't type one.
     pub const DEFAULT_WORDS: &'static str = "Why did this test fail?";
 
     /// Builds a question that fits in a message. If the diagnosis points at specific files, only those files are
@@ -63,7 +63,7 @@ impl TestQuestion {
         Some(Self { words, test: test.into(), output: output.into(), files })
     }
 
-    /// Explains the failure by rules.
+    /// Explains the test's failure with this crate's rules, without a language model.
     pub fn diagnose(&self) -> Diagnosis {
         diagnose(&self.output, &self.files)
     }
@@ -81,7 +81,8 @@ impl fmt::Display for TestQuestion {
     }
 }
 
-/// Parses the rest of a heading and the code block below it. Also returns the remaining text.
+/// Parses one section of a message, starting just after `### Test: ` or `### File: `. Returns the name in the heading,
+/// the content of the code block below it, and the remaining text.
 fn parse_section(text: &str) -> Option<(&str, &str, &str)> {
     let (name, rest) = text.split_once("\n\n")?;
     let (fence, rest) = rest.split_once('\n').filter(|(fence, _)| fence.starts_with("```"))?;
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn message_round_trips() {
+    fn question_round_trips_through_markdown() {
         let files = [file("a.py", "\ns = '''\n```\n### File: b\n'''\n"), file("empty.py", "")];
         let question = TestQuestion::new("", "one\ntwo", "", &files);
         assert_eq!(question.files.len(), 2);

@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn arguments_ignore_nested_commas() {
+    fn arguments_are_not_split_at_nested_commas() {
         let text = "print(max(a, b), 'x, y', end='')";
         let masked = mask(text, true);
         let arguments = Code { text, mask: &masked }.arguments("print").unwrap();
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn tokens_keep_numbers_whole() {
+    fn decimal_or_negative_number_is_one_token() {
         assert_eq!(tokens("2.0d -3 h, 4-1."), ["2.0", "d", "-3", "h", ",", "4", "-", "1", "."]);
     }
 }

@@ -1,4 +1,4 @@
-//! Tests whole diagnoses. The outputs are those of the real tools.
+//! End-to-end tests of `diagnose`. The sample outputs come from real compilers and test tools.
 
 use serde_json::Value;
 
@@ -30,14 +30,14 @@ fn misses(submissions: &str) -> Vec<String> {
 }
 
 #[test]
-fn diagnoses_submissions_in_tuning_set() {
+fn most_submissions_in_tuning_set_are_diagnosed_correctly() {
     let misses = misses(include_str!("../submissions/tuning.jsonl"));
     assert!(misses.len() <= 2, "{}", misses.join("\n"));
 }
 
 /// These submissions are held out to measure how well the rules work on new mistakes. Don't tune the rules on them.
 #[test]
-fn diagnoses_unseen_submissions() {
+fn most_unseen_submissions_are_diagnosed_correctly() {
     for (submissions, max_misses) in
         [(include_str!("../submissions/unseen.jsonl"), 4), (include_str!("../submissions/all-assignments.jsonl"), 5)]
     {
@@ -79,7 +79,7 @@ fn blames_loop_update_if_later_iteration_is_wrong() {
 }
 
 #[test]
-fn suspicious_step_comes_first() {
+fn suspicious_statement_is_listed_first() {
     for (step, reason) in [
         ("n % 12", "doesn't keep it"),
         ("n =+ 12", "replaces the old value"),
@@ -131,7 +131,7 @@ fn type_error_points_at_uncalled_method() {
 }
 
 #[test]
-fn traces_printf_in_c() {
+fn wrong_value_is_traced_through_c_printf() {
     let code = "int main(void)\n{\n    int m;\n    printf(\"Minutes: \");\n    scanf(\"%d\", &m);\n    int h = m / 6;\n    \
                 printf(\"%d h\\n\", h);\n}\n";
     let diagnosis = explain("a.c", code, "Input:\n60\nExpected:\n1 h\nActual:\nMinutes: 10 h");
@@ -148,7 +148,7 @@ fn missing_semicolon_also_points_at_line_before() {
 }
 
 #[test]
-fn sanitizer_report_points_at_own_code() {
+fn sanitizer_error_is_traced_to_student_code() {
     let output = "==23==ERROR: AddressSanitizer: heap-buffer-overflow on address 0x602000000014\n    \
                   #0 0x56 in memcpy ../sanitizer/common.inc:827\n    #1 0x57 in main /autograder/submission/d.c:2\n";
     assert_eq!(line_numbers(&explain("d.c", "int main(void) {\n  return x[1];\n}", output)), [2]);
@@ -186,9 +186,9 @@ fn unrecognised_failure_has_unknown_cause() {
     assert_eq!((diagnosis.cause, diagnosis.lines.len()), (Cause::Unknown, 0));
 }
 
-/// Files and outputs that end at any character must not cause a panic.
+/// Truncating the code or the test's output at any character must not cause a panic.
 #[test]
-fn accepts_truncated_input() {
+fn truncated_code_or_output_does_not_panic() {
     for line in include_str!("../submissions/tuning.jsonl").lines().step_by(12) {
         let case: Value = serde_json::from_str(line).unwrap();
         let (code, output) = (case["code"].as_str().unwrap().replace('e', "é"), case["output"].as_str().unwrap());

@@ -14,7 +14,8 @@ const MAX_LOOP_STATEMENTS: usize = 100;
 /// The maximum number of names or values in one statement that are traced.
 const MAX_TARGETS: usize = 4;
 
-/// The first pair of lines that differ. A missing line has no tokens.
+/// The first line where the expected and actual outputs differ, split into tokens. If one output has already ended, its
+/// list of tokens is empty.
 struct Difference<'s, 'a> {
     program: &'s Program<'a>,
     expected: Vec<&'s str>,
@@ -54,9 +55,10 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
     };
     let (expected, mut actual): (Vec<&str>, Vec<&str>) = (expected.lines().collect(), actual.lines().collect());
     let mut skipped = leading_lines(&actual, expected.first()?);
-    // If the expected lines are all there, the test failed because of the other ones.
+    // If all expected lines were printed, the test must have failed because of extra lines, so don't skip any.
     let has_all_lines = actual[skipped..].starts_with(&expected);
-    // The rows of a table all look alike, so a later one must not be taken for the first.
+    // Don't skip lines in a table of numbers. Its rows all look alike, so `leading_lines` may have matched the wrong
+    // row.
     let is_row = |line: &str| tokens(line).iter().all(|token| number(token).is_some());
     if has_all_lines || (expected.len() > 1 && is_row(expected[0]) && is_row(actual[0])) {
         skipped = 0;
@@ -87,7 +89,8 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
     })
 }
 
-/// Shows both lines, from shortly before the first character that differs.
+/// Formats the expected line above the actual line, with a `^` under the first difference. Long lines are cut to start
+/// shortly before it.
 fn evidence(expected: Option<&str>, actual: Option<&str>) -> Vec<String> {
     const CONTEXT_CHARS: usize = 40;
     let same = expected.unwrap_or("").chars().zip(actual.unwrap_or("").chars()).take_while(|(a, b)| a == b).count();
@@ -157,7 +160,7 @@ fn unreached_print<'a>(program: &Program<'a>, print: &Statement<'a>) -> Diagnosi
     let main_guards = program.statements.iter().filter(is_wrong_main_guard);
     let block = heads.last().map(|head| program.body(head)).unwrap_or_default();
     let exits = block.into_iter().filter(|it| it.line < print.line && it.is_exit());
-    // If the condition looks right, the values in it are more likely to be wrong.
+    // If the condition around the print statement looks right, suspect the calculation of the values that it tests.
     let guard = heads.first().filter(|head| is_plain_guard(head, print));
     let steps = guard.map(|head| program.origins(head.code().mask, head)).unwrap_or_default();
     let calculations = steps.iter().copied().filter(|it| !it.is_loop() && !it.reads_input()).take(1);
@@ -199,14 +202,15 @@ impl<'s, 'a> Difference<'s, 'a> {
         self.printer.as_ref().map(|printer| self.program.enclosing(printer.statement)).unwrap_or_default()
     }
 
-    /// Returns the conditions around the print statement: those that look right, and the others.
+    /// Returns the conditions around the print statement in two lists: first those that are probably right (see
+    /// `is_plain_guard`), then the rest.
     fn conditions(&self) -> (Vec<&'s Statement<'a>>, Vec<&'s Statement<'a>>) {
         let is_plain =
             |head: &&Statement<'a>| self.printer.as_ref().is_some_and(|it| is_plain_guard(head, it.statement));
         self.enclosing().into_iter().filter(|it| it.is_condition()).partition(is_plain)
     }
 
-    /// Explains the difference. The arguments are the remaining lines of both outputs.
+    /// Explains why the outputs differ. `expected` and `actual` hold their lines, starting at the first that differs.
     fn explain(&self, expected: &[&str], actual: &[&str]) -> Diagnosis {
         let squeeze = |lines: &[&str]| lines.concat().split_whitespace().collect::<String>();
         let has_same_text = squeeze(expected) == squeeze(actual);
@@ -241,8 +245,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         found.unwrap_or_else(|| self.wrong_value())
     }
 
-    /// Recognises a line that a loop prints value by value, and that ends too early or too late. `has_same_text` is true
-    /// if the outputs differ only in spaces and line breaks.
+    /// Recognises an output line with too few or too many values, when a loop prints them with `print(x, end=" ")`.
+    /// `has_same_text` is true if the outputs differ only in spaces and line breaks.
     fn wrong_row_length(&self, has_same_text: bool) -> Option<Diagnosis> {
         let print = self.printer.as_ref().map(|it| it.statement).filter(|it| continues_line(it))?;
         let head = self.program.innermost_loop(print)?;
@@ -266,7 +270,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         Some(finding(Cause::Spacing, explanation, lines, "After which values should a new line start?"))
     }
 
-    /// Recognises that another statement, which has a condition, would have printed the expected text.
+    /// Recognises that the program took the wrong branch: a print statement in a skipped conditional block would have
+    /// printed the expected text.
     fn skipped_print(&self) -> Option<Diagnosis> {
         let skipped = find_printer(self.program, &self.expected, self.position)?.statement;
         let is_other = self.printer.as_ref().is_some_and(|printer| !std::ptr::eq(printer.statement, skipped));
@@ -277,14 +282,15 @@ impl<'s, 'a> Difference<'s, 'a> {
         (is_other && has_missing_text(skipped)).then(|| finding(Cause::MissingLine, explanation, lines, question))
     }
 
-    /// Returns true if only the expected line has this token.
+    /// Returns true if `token` is in the expected line, but not in the line that was printed.
     fn lacks(&self, token: &str) -> bool {
         self.expected.contains(&token) && !self.actual.contains(&token)
     }
 
     fn extra_line(&self) -> Diagnosis {
         let (plain, other) = self.conditions();
-        // If the condition looks right, suspect the loop's updates: an earlier iteration probably left a wrong value.
+        // If the condition around the print statement looks right, suspect the lines that update the loop's variables.
+        // An earlier iteration probably left a wrong value.
         let updates = if plain.is_empty() { Vec::new() } else { self.loop_updates() };
         let lines = [to_lines(other), updates, to_lines(plain), self.print_line()].concat();
         let explanation = "Your program prints a line that the test doesn't expect.";
@@ -296,7 +302,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         let enclosing = self.enclosing();
         let loops = || enclosing.iter().copied().filter(|it| it.is_loop());
         let exits = loops().flat_map(|head| self.program.body(head)).filter(|it| it.is_exit());
-        // A loop's bounds only affect the start and the end of the output.
+        // Only suspect a loop's bounds if the line is missing from the start or the end of the output.
         let is_at_edge = self.actual.is_empty() || !self.follows_right_lines;
         let bounds = loops().filter(|it| is_at_edge && may_skip_elements(it));
         let (plain, other) = self.conditions();
@@ -443,7 +449,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         let origins = self.origins();
         if let Some((name, head)) = self.unchanged_variable(&origins) {
             let explanation = format!("{explanation} It depends on {}, which the loop never changes.", quote(name));
-            // The student may have written the update, but placed it after the loop.
+            // The student may have updated the variable after the loop instead of inside it.
             let late_updates =
                 self.program.same_file(head).into_iter().filter(|it| it.line > head.line && it.assigns(name));
             let lines = [to_lines(late_updates.chain([head])), self.print_line()].concat();
@@ -451,7 +457,8 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
         // Reading the input is rarely the mistake, so it comes last.
         let (reads, mut steps): (Vec<_>, Vec<_>) = origins.into_iter().partition(|it| it.reads_input());
-        // A search only copies the value that it finds, so the calculation and the condition come before the copy.
+        // In a search like `if x > best: best = x`, the assignment is rarely the mistake. List the calculation of `x`
+        // and the condition before it.
         let copy = steps.first().filter(|step| step.is_copy());
         if let Some(head) = copy.and_then(|it| self.program.enclosing(it).into_iter().find(|it| it.keyword() == "if")) {
             steps.push(head);
@@ -459,7 +466,7 @@ impl<'s, 'a> Difference<'s, 'a> {
                 |it: &Statement<'_>| !is_increment(it) && names(it.code().mask).all(|name| it.assigns(name));
             steps.sort_by_key(|it| it.is_copy() || it.is_loop() || sets_constant(it));
         }
-        // If several values are wrong, a step that they all depend on is the likeliest mistake.
+        // If several printed values are wrong, a statement that they all depend on is the likeliest mistake.
         for wrong in self.origins_of_other_wrong_values() {
             steps.sort_by_key(|step| !wrong.iter().any(|it| std::ptr::eq(*it, *step)));
         }
@@ -470,7 +477,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         }
         let is_calculated_in_print = !expression.chars().all(is_name_char)
             && names(expression).next().is_none_or(|name| self.program.function(name).is_none());
-        // If the condition tests a value that isn't printed, the wrong variable may be printed.
+        // Code like `if count > 0: print(size)` tests one variable and prints another, so it may print the wrong one.
         let tested = self.enclosing().first().and_then(|head| tested_for_zero(head));
         let omits_tested = tested.zip(self.printer.as_ref()).is_some_and(|(value, it)| !prints(it.statement, value));
         let is_print_first = is_calculated_in_print || steps.is_empty() || omits_tested;
@@ -480,7 +487,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         finding(Cause::Value, explanation, [self.loop_updates(), lines].concat(), by_hand)
     }
 
-    /// Returns the statements that each later wrong value in the line depends on.
+    /// For each wrong value in the output line after the first, returns the statements that the value depends on.
     fn origins_of_other_wrong_values(&self) -> Vec<Vec<&'s Statement<'a>>> {
         let Some(printer) = &self.printer else { return Vec::new() };
         let wrong = (self.position + 1..self.actual.len()).filter(|at| self.expected.get(*at) != self.actual.get(*at));

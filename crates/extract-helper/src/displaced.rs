@@ -1,7 +1,7 @@
-//! Replaces formulas with a placeholder on a page whose layout can't be recovered.
+//! Replaces formulas with a placeholder on a PDF page whose layout can't be recovered.
 //!
-//! The text parser reads 2⁸ as `28`, and doesn't say which glyph became which character. So if a digit is raised or
-//! lowered anywhere on the page, every formula that contains that digit is replaced.
+//! The PDF text parser reads 2⁸ as `28`, and doesn't say which glyph became which character. So if an 8 is raised or
+//! lowered anywhere on the page, every formula that contains an 8 is replaced, and likewise for the other digits.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ const MIN_OFFSET: f32 = 0.12;
 /// The maximum baseline offset of a raised or lowered digit, in ems of the smaller glyph. Glyphs that are further apart
 /// are on separate lines.
 const MAX_OFFSET: f32 = 0.9;
-/// The widest gap between neighbours, in ems of the larger glyph.
+/// The widest horizontal gap at which two glyphs still count as neighbours, in ems of the larger glyph.
 const MAX_GAP: f32 = 0.8;
 
 /// Replaces each formula in `text` that may have been misread with `FORMULA_MARK`.
@@ -31,7 +31,7 @@ pub fn mark(text: &str, glyphs: &[Glyph]) -> String {
     text.split('\n').map(mark_line).collect::<Vec<_>>().join("\n")
 }
 
-/// Returns the digits that stand a little above or below a neighbour.
+/// Returns the digits that are slightly above or below a neighbouring glyph, like the 8 in 2⁸.
 fn displaced_digits(glyphs: &[Glyph]) -> BTreeSet<char> {
     let mut visible: Vec<&Glyph> = glyphs.iter().filter(|glyph| !glyph.letter.is_whitespace()).collect();
     visible.sort_by(|one, other| one.baseline.total_cmp(&other.baseline));
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_powers_and_fractions() {
+    fn powers_and_fractions_become_placeholders() {
         let power = [glyph('2', 0.0, 0.0, 10.0), glyph('8', 5.0, 4.0, 7.0)];
         assert_eq!(mark("שלום 28 = 256 values\nPage 2", &power), "שלום ⟦formula⟧ values\nPage 2");
         let half = [glyph('=', 0.0, 0.0, 10.0), glyph('1', 9.0, 7.0, 10.0), glyph('2', 9.0, -7.0, 10.0)];
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_ordinary_lines() {
+    fn digits_on_the_baseline_are_unchanged() {
         let lines = [glyph('2', 0.0, 0.0, 10.0), glyph('8', 5.0, 0.0, 10.0), glyph('3', 0.0, -12.0, 10.0)];
         assert_eq!(mark("28  days\n3\n", &lines), "28  days\n3\n");
     }

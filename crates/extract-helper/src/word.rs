@@ -16,7 +16,7 @@ use crate::parse::failure;
 
 /// The target size of a page. The page ends after the line that brings it to this size.
 const PAGE_BYTES: usize = 3000;
-/// The start of an encrypted document, and of a document in Word's old format.
+/// The magic bytes of Microsoft's compound file format, which encrypted documents and old `.doc` files use.
 const COMPOUND_FILE: [u8; 4] = [0xd0, 0xcf, 0x11, 0xe0];
 /// The end tag of an equation.
 const EQUATION_END: &str = "</m:oMath>";
@@ -48,8 +48,8 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
     Ok(number)
 }
 
-/// Returns a copy of a document with its equations and pictures marked. Returns `None` if it has none, or can't be
-/// copied.
+/// Returns a copy of a Word document with text placeholders for its pictures and complex equations. Returns `None` if
+/// it has no pictures or equations, or can't be copied.
 fn with_marks(bytes: &[u8]) -> Option<Vec<u8>> {
     let mut package = EditablePackage::from_reader(Cursor::new(bytes)).ok()?;
     let mut has_marks = false;
@@ -92,7 +92,8 @@ fn mark_equations(xml: &str) -> String {
     marked
 }
 
-/// Adds a mark after each picture. Alternative versions of a picture share one mark.
+/// Inserts a text placeholder after each picture. Word may store one picture in several formats inside
+/// `mc:AlternateContent`, and those share one placeholder.
 fn mark_pictures(xml: &str) -> String {
     let (mut marked, mut depth, mut has_picture) = (String::with_capacity(xml.len()), 0_usize, false);
     for piece in xml.split_inclusive('>') {
@@ -126,7 +127,7 @@ fn plain_text(markdown: &str) -> String {
     linear(&parts)
 }
 
-/// Removes Markdown's backslash escapes and marks for bold text, so that words are shown and found as they were typed.
+/// Removes Markdown's backslash escapes and `**` markers, so that display and search use the text as it was typed.
 fn unescape(markdown: &str) -> String {
     let (mut text, mut chars) = (String::with_capacity(markdown.len()), markdown.chars().peekable());
     while let Some(c) = chars.next() {
@@ -138,7 +139,7 @@ fn unescape(markdown: &str) -> String {
     text
 }
 
-/// Cuts text into pages between lines. Empty text gives one empty page.
+/// Splits text into pages at line boundaries. Empty text gives one empty page.
 fn paginate(text: &str) -> Vec<String> {
     let (mut pages, mut page, mut lines) = (Vec::new(), String::new(), 0);
     for line in text.split_inclusive('\n') {

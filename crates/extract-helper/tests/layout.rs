@@ -1,6 +1,6 @@
-//! Tests formulas, pictures and drawn pages against the real helper program.
+//! Tests how the real `lectern-extract` program reads formulas and pictures from PDFs, and renders pages as images.
 //!
-//! The pages are set in Courier, so a glyph of size 10 is 6 points wide.
+//! The test pages use the Courier font, so a glyph of size 10 is 6 points wide.
 
 use std::path::Path;
 
@@ -46,7 +46,7 @@ fn keeps_subscripts_and_superscripts() {
 }
 
 #[test]
-fn keeps_fractions() {
+fn fraction_is_extracted_with_a_slash() {
     let page =
         [text(72.0, 0.0, 10, "y ="), text(96.0, 6.8, 10, "a+b"), bar(96.0, 2.5, 18.0), text(102.0, -6.9, 10, "2")];
     assert_eq!(read(&page).text, "y = (a+b)/2");
@@ -71,7 +71,7 @@ fn unreadable_formula_is_replaced_entirely() {
 }
 
 #[test]
-fn marks_pictures_in_place() {
+fn picture_becomes_placeholder_at_its_position() {
     let image = "q 90 0 0 60 72 620 cm BI /W 3 /H 2 /BPC 8 /CS /G /F /AHx ID 00ff00ff00ff> EI Q ";
     for picture in [image, "72 620 m 120 620 150 640 160 680 c S "] {
         let page = read(&[text(72.0, 0.0, 10, "Growth"), picture.into(), text(72.0, -100.0, 10, "Figure 1")]);
@@ -81,7 +81,7 @@ fn marks_pictures_in_place() {
 }
 
 #[test]
-fn draws_pages_and_pictures() {
+fn pdf_pages_and_pictures_are_rendered_as_png() {
     let document = pdf::typeset("1 0 0 rg 0 421 595 421 re f");
     let png = draw(&document, 1).unwrap();
     let page = image::load_from_memory(&png).unwrap().into_rgb8();

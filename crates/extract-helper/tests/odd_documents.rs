@@ -13,7 +13,7 @@ fn extractor_survives_corrupted_pdfs() {
 }
 
 #[test]
-fn missing_helper_counts_as_failure() {
+fn missing_extractor_program_counts_as_failure() {
     let mut tally = Tally::default();
     tally.check(Path::new("/nonexistent/lectern-extract"), Path::new("any.pdf"), "any");
     assert_eq!((tally.failures.len(), tally.read, tally.refused), (1, 0, 0));

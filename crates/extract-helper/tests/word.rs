@@ -34,7 +34,7 @@ fn extract(bytes: &[u8]) -> Result<Vec<Page>, ExtractError> {
 }
 
 #[test]
-fn keeps_text_as_typed() {
+fn markdown_characters_are_extracted_unchanged() {
     let pages = extract(&docx(&[r"a[0] * 2 &lt; b_c, C:\*.txt"])).unwrap();
     assert_eq!(pages[0].text.trim(), r"a[0] * 2 < b_c, C:\*.txt");
 }
@@ -49,7 +49,7 @@ fn fraction_is_replaced_with_placeholder() {
 }
 
 #[test]
-fn keeps_superscripts_and_marks_pictures() {
+fn superscripts_are_kept_and_pictures_become_placeholders() {
     let power = r#"2</w:t></w:r><w:r><w:rPr><w:vertAlign w:val="superscript"/></w:rPr><w:t>8"#;
     let picture = "(</w:t><w:pict></w:pict><w:t>)";
     for (paragraph, expected) in [(power, "2⁸"), (picture, "(⟦picture⟧)")] {
@@ -58,14 +58,14 @@ fn keeps_superscripts_and_marks_pictures() {
 }
 
 #[test]
-fn short_last_page_is_not_a_scan() {
+fn short_last_page_is_not_flagged_as_scanned() {
     let pages = extract(&docx(&[&"word ".repeat(700), "End."])).unwrap();
     assert_eq!((pages.len(), pages[1].text.trim(), pages[1].scanned), (2, "End.", false));
     assert!(extract(&docx(&[])).unwrap()[0].scanned);
 }
 
 #[test]
-fn rejects_unreadable_documents() {
+fn damaged_or_encrypted_documents_are_rejected() {
     let whole = docx(&["Text."]);
     for bytes in [&b""[..], b"plain text", &whole[..40], b"\xd0\xcf\x11\xe0 old"] {
         assert!(matches!(extract(bytes), Err(ExtractError::Damaged { .. })));

@@ -4,7 +4,7 @@
 /// could be misleading.
 pub const FORMULA_MARK: &str = "⟦formula⟧";
 
-/// Stands for a picture or a drawing.
+/// The placeholder for a picture or a drawing.
 pub const PICTURE_MARK: &str = "⟦picture⟧";
 
 /// The version of PDF text extraction. Older versions may have misread formulas, so search indexes extract a document
@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quotes_refer_to_the_page() {
+    fn quoting_replaces_placeholder_with_page_reference() {
         let text = "The matrix is ⟦formula⟧.\n⟦picture⟧\nA byte has 2⁸ values.";
         assert_eq!(quotable(text, 3), "The matrix is (formula on page 3).\nA byte has 2⁸ values.");
     }

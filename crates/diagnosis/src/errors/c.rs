@@ -2,7 +2,7 @@
 
 use super::{Rule, rule};
 
-/// Explains a compiler error that has no rule.
+/// The fallback explanation for a compiler error that matches no other rule.
 pub(super) static OTHER: Rule = rule(
     &[],
     "The compiler rejects this line, so nothing was run. Later errors often follow from the first one.",
@@ -145,7 +145,7 @@ pub(super) static COMPILER: &[Rule] = &[
     ),
 ];
 
-/// The rules for running programs: messages of sanitizers, Valgrind, the C library, the shell and the runner.
+/// The rules for runtime errors, as reported by sanitizers, Valgrind, the C library, the shell or the test runner.
 pub(super) static RUNTIME: &[Rule] = &[
     overflow(&["-buffer-overflow"]),
     overflow(&["stack smashing detected"]),

@@ -11,7 +11,7 @@ use crate::syntax::{is_name_char, names};
 /// The maximum number of locations taken from one text.
 const MAX_LOCATIONS: usize = 200;
 
-/// A line of a file, as an error message names it.
+/// A file name and line number taken from an error message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Location {
     /// The path, as printed.
@@ -31,7 +31,7 @@ pub struct ErrorHelp {
     pub explanation: String,
     /// What the student should check.
     pub question: String,
-    /// Words for finding the subject in a course's pages.
+    /// Keywords for searching the course's pages for material about this error.
     pub search_terms: &'static str,
 }
 
@@ -66,7 +66,7 @@ fn find_rule(rules: &'static [Rule], message: &str) -> Option<&'static Rule> {
     rules.iter().find(|rule| rule.signs.iter().all(|sign| message.contains(sign)))
 }
 
-/// An error message with its rule.
+/// An error message, and the rule that explains it.
 #[derive(Debug)]
 pub(crate) struct FoundError<'a> {
     pub message: &'a str,
@@ -139,7 +139,7 @@ fn find_mention(text: &str) -> Option<FoundError<'_>> {
     Some(FoundError { message, rule, locations: locations(text) })
 }
 
-/// Returns the places that a text names, as Python's `File "a.py", line 3` or as `a.c:3`.
+/// Returns the source locations mentioned in `text`, in the form `File "a.py", line 3` or `a.c:3`.
 pub(crate) fn locations(text: &str) -> Vec<Location> {
     let location = |file: &str, rest: &str| {
         let line = rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()?;
@@ -189,13 +189,13 @@ mod tests {
     }
 
     #[test]
-    fn location_skips_libraries() {
+    fn error_location_skips_library_frames() {
         let traceback = "Traceback (most recent call last):\n  File \"a.py\", line 3, in <module>\n  \
                          File \"/usr/lib/python3.11/random.py\", line 9, in choice\nIndexError: empty";
         assert_eq!(explain_error(traceback).unwrap().location, Some(Location { file: "a.py".into(), line: 3 }));
     }
 
-    /// A rule would never apply if an earlier one matched all of its messages.
+    /// The first matching rule wins, so a general rule must not come before a more specific one.
     #[test]
     fn every_rule_is_reachable() {
         for rules in [python::RULES, c::COMPILER, c::RUNTIME] {

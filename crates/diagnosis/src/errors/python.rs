@@ -2,7 +2,7 @@
 
 use super::{Rule, rule};
 
-/// Explains an exception that has no rule.
+/// The fallback explanation for an exception that matches no other rule.
 pub(super) static OTHER: Rule = rule(
     &[],
     "The program stopped with an exception. Its message says what was wrong.",

@@ -9,7 +9,7 @@ use crate::syntax::{is_name_char, number};
 const PURE_METHODS: [&str; 8] = ["lower", "upper", "strip", "lstrip", "rstrip", "replace", "split", "capitalize"];
 const PURE_FUNCTIONS: [&str; 8] = ["len", "int", "float", "str", "abs", "round", "sorted", "reversed"];
 
-/// Returns a suspect if `statement` has one of this module's mistakes.
+/// Checks `statement` for common mistakes in expressions, and returns the first one found.
 pub(super) fn check<'s, 'a>(program: &Program<'a>, statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let problem = discarded_result(statement)
         .or_else(|| reversed_operator(statement))
@@ -31,7 +31,7 @@ fn discarded_result(statement: &Statement<'_>) -> Option<String> {
     (is_calculation && !is_kept).then(|| "calculates a result, but doesn't keep it".into())
 }
 
-/// Recognises `a =+ b` and `a =- b`, which are plain assignments.
+/// Recognises `a =+ b` and `a =- b`, which are typos for `a += b` and `a -= b`.
 fn reversed_operator(statement: &Statement<'_>) -> Option<String> {
     let is_reversed = [" =+", " =- "].iter().any(|signs| statement.code().mask.contains(signs));
     is_reversed.then(|| "replaces the old value, because the sign comes after the `=`".into())
@@ -50,14 +50,14 @@ fn uncalled_method(statement: &Statement<'_>) -> Option<String> {
     let code = statement.code().mask;
     let method = code.split('.').zip(code.split('.').skip(1)).find_map(|(before, after)| {
         let method = after.split(|c| !is_name_char(c)).next().filter(|it| PURE_METHODS.contains(it))?;
-        // `str.lower` is passed as a function, and `self.lower` is an attribute.
+        // Allow `str.lower`, which is normally passed as a function, and `self.lower`, which is just an attribute.
         let is_meant = before.ends_with("str") || before.ends_with("self");
         (!is_meant && !after[method.len()..].trim_start().starts_with('(')).then_some(method)
     })?;
     Some(format!("names {}, but doesn't call it", quote(method)))
 }
 
-/// Recognises that the result of a method like `sort` is assigned or returned.
+/// Recognises code that uses the result of a list method that returns `None`, as in `xs = xs.sort()`.
 fn used_none(statement: &Statement<'_>) -> Option<String> {
     let method =
         ["sort", "reverse", "append"].into_iter().find(|it| statement.code().mask.contains(&format!(".{it}(")))?;

@@ -4,7 +4,7 @@ use super::{MAX_CHECKED, Suspect, is_increment, operands};
 use crate::program::{Program, Statement};
 use crate::quote;
 
-/// Returns a suspect if `statement` has one of this module's mistakes.
+/// Checks `statement` for common mistakes inside loops, and returns the first one found.
 pub(super) fn check<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let head = program.innermost_loop(statement)?;
     let reason = exit_in_first_round(program, head, statement)
@@ -15,7 +15,8 @@ pub(super) fn check<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'
     reason.map(|reason| Suspect { statement, reason }).or_else(|| missing_reset(program, head, statement))
 }
 
-/// Recognises that the variable of the `for` loop `head` is printed after the loop has run to its end.
+/// Recognises a `for` loop's variable being printed after the loop, when it only holds its last value. `head` is the
+/// `for` line.
 pub(super) fn variable_after_loop<'s, 'a>(
     program: &Program<'a>,
     head: &Statement<'a>,
@@ -27,7 +28,8 @@ pub(super) fn variable_after_loop<'s, 'a>(
     (is_after && super::prints(print, name)).then_some(Suspect { statement: print, reason })
 }
 
-/// Recognises a `return` or `break` that has no condition, or that ends both branches of one.
+/// Recognises a loop that always ends in its first iteration, because it has an unconditional `return` or `break`, or
+/// one in both branches of an `if`.
 fn exit_in_first_round<'a>(program: &Program<'a>, head: &Statement<'a>, exit: &Statement<'a>) -> Option<String> {
     let body = program.body(head);
     let is_unconditional = match program.enclosing(exit)[..] {
@@ -42,7 +44,8 @@ fn exit_in_first_round<'a>(program: &Program<'a>, head: &Statement<'a>, exit: &S
         .then(|| format!("Line {} ends the loop in its first round.", exit.line))
 }
 
-/// Recognises a sum or collection that is emptied in each round, although it is used after the loop.
+/// Recognises a sum or collection that is reset in every iteration, although it is used after the loop. An example is
+/// `total = 0` inside the loop.
 fn reset_in_every_round<'a>(program: &Program<'a>, head: &Statement<'a>, reset: &Statement<'a>) -> Option<String> {
     let name = reset.emptied_variable().filter(|_| program.enclosing(reset).first().is_some_and(|it| it.is_loop()))?;
     let body = program.body(head);
@@ -54,7 +57,7 @@ fn reset_in_every_round<'a>(program: &Program<'a>, head: &Statement<'a>, reset: 
         .then(|| format!("Line {} resets {} in every round.", reset.line, quote(name)))
 }
 
-/// Recognises a copy of a `for` loop's variable that is made after an inner loop has changed the variable.
+/// Recognises a `for` loop's variable being saved too late, as in `best = n` after an inner loop has changed `n`.
 fn overwritten_loop_variable<'a>(program: &Program<'a>, head: &Statement<'a>, copy: &Statement<'a>) -> Option<String> {
     let name = copy.assignment().map(|(_, source)| source.mask).filter(|name| head.assigns(name))?;
     let change = program.body(head).into_iter().find(|it| it.line < copy.line && it.assigns(name))?;
@@ -62,7 +65,7 @@ fn overwritten_loop_variable<'a>(program: &Program<'a>, head: &Statement<'a>, co
     Some(format!("Line {} reads {} after the loop in line {} has changed it.", copy.line, quote(name), inner.line))
 }
 
-/// Recognises a search for a maximum that keeps comparing with its initial value.
+/// Recognises a search for a maximum that tests `if x > best`, but never updates `best`.
 fn unchanged_maximum<'a>(program: &Program<'a>, head: &Statement<'a>, condition: &Statement<'a>) -> Option<String> {
     let code = condition.code().mask.strip_prefix("if ")?;
     let (_, name) = operands(code, ">").chain(operands(code, ">=")).next()?;
@@ -71,7 +74,8 @@ fn unchanged_maximum<'a>(program: &Program<'a>, head: &Statement<'a>, condition:
         .then(|| format!("Line {} compares with {}, which never changes.", condition.line, quote(name)))
 }
 
-/// Recognises two `if` statements that test the same expression, although the first one's block changes it.
+/// Recognises an `if` that should probably be `elif`: the previous `if` tests the same expression and then changes its
+/// value, so both blocks can run.
 fn retested_value<'a>(program: &Program<'a>, second: &Statement<'a>) -> Option<String> {
     fn tested<'s>(statement: &'s Statement<'_>) -> Option<&'s str> {
         let condition = statement.code().mask.strip_prefix("if ")?;

@@ -24,7 +24,8 @@ impl<'s, 'a> Suspect<'s, 'a> {
         Self { statement, reason: format!("{} starts at 0 only once, so it includes the earlier rounds.", quote(name)) }
     }
 
-    /// Makes the suspect the first line of a diagnosis, and adds the reason.
+    /// Puts the suspicious statement first among the lines that `diagnosis` points at, and appends the reason to its
+    /// explanation.
     pub fn add_to(self, diagnosis: &mut Diagnosis) {
         diagnosis.lines.insert(0, self.statement.to_line());
         diagnosis.explanation = format!("{} {}", diagnosis.explanation, self.reason).trim_start().into();
@@ -42,7 +43,7 @@ pub(crate) fn find<'s, 'a>(
         return None;
     }
     let users = || steps.iter().copied().chain([print]);
-    // A returned value only depends on its function and on the functions that it calls.
+    // If the wrong value comes from a `return`, only search that function and the functions that it calls.
     let function = program.enclosing(print).into_iter().find(|it| it.defined_function().is_some() && print.is_exit());
     let scope = function.map_or_else(|| program.same_file(print), |head| program.body_with_callees(head));
     let in_scope = || scope.iter().copied().take(MAX_CHECKED);
@@ -88,8 +89,7 @@ fn zero_quotient<'s, 'a>(program: &'s Program<'a>, user: &Statement<'a>) -> Opti
     })
 }
 
-/// Recognises a quotient that is subtracted from its own dividend, which mixes up units. An example is `hours = minutes
-/// // 60` followed by `minutes -= hours`.
+/// Recognises a subtraction that mixes up units, as in `hours = minutes // 60` followed by `minutes -= hours`.
 fn subtracted_quotient<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let code = statement.code().mask;
     let (total, part) = operands(code, "-=").chain(operands(code, "-")).find(|(total, part)| {
@@ -103,7 +103,7 @@ fn subtracted_quotient<'s, 'a>(program: &'s Program<'a>, statement: &'s Statemen
     (!code.contains('*')).then_some(Suspect { statement, reason })
 }
 
-/// Recognises a quotient that is rounded to a whole number, possibly upwards.
+/// Recognises a division that may be rounded up, as in `round(a / b)` or `ceil(a / b)`.
 fn rounded_quotient<'s, 'a>(statement: &'s Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let arguments = statement.code().arguments("round").or_else(|| statement.code().arguments("ceil"))?;
     let reason = format!("Line {} can round up.", statement.line);
@@ -131,7 +131,8 @@ fn late_start<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) ->
     let file = program.same_file(statement);
     let increment = file.iter().find(|it| it.assigns(name) && is_increment(it))?;
     let is_index = file.iter().any(|it| it.code().text.contains(&format!("[{name}]")));
-    // A variable that controls its loop often starts at 1 on purpose.
+    // Don't treat the variable as a count if it controls its loop, as in `while i <= n`. Such a variable often starts
+    // at 1 on purpose.
     let is_count = program.enclosing(increment).iter().all(|head| !head.mentions(name));
     (is_index || is_count).then(|| Suspect { statement, reason: format!("{} starts at 1.", quote(name)) })
 }
@@ -221,7 +222,7 @@ fn latest_definition<'s, 'a>(program: &'s Program<'a>, name: &str, user: &Statem
     (definition.line < user.line && definition.indent <= user.indent).then_some(definition)
 }
 
-/// Returns the names or numbers on both sides of each `operator` in `code`.
+/// Returns the left and right operands of each `operator` in `code`. For example, `n // 60` gives `("n", "60")`.
 fn operands<'c>(code: &'c str, operator: &'c str) -> impl Iterator<Item = (&'c str, &'c str)> {
     code.match_indices(operator).take(MAX_CHECKED).filter_map(|(at, _)| {
         let left = code[..at].trim_end().rsplit(|c| !is_operand_char(c)).next()?;

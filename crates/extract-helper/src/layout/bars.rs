@@ -14,7 +14,8 @@ use super::symbol::{self, Symbol};
 
 /// The maximum thickness of a bar, in points.
 const MAX_THICKNESS: f64 = 2.5;
-/// The maximum number of comparisons per page. A page that would need more is assumed to be a drawing.
+/// The maximum number of bar-to-symbol comparisons per page. A page that needs more is probably a drawing, so its
+/// remaining bars are ignored.
 const MAX_COMPARISONS: usize = 20_000_000;
 
 /// Replaces the symbols of each fraction, root and overline with one symbol.
@@ -42,7 +43,7 @@ struct Bar {
     y: f64,
 }
 
-/// The symbols to replace, and their replacement.
+/// The index range of the symbols in a fraction, root or overline, and the single symbol that replaces them.
 type Group = (Range<usize>, Symbol);
 
 impl Bar {
@@ -72,7 +73,8 @@ impl Bar {
         (self.right - self.left) - (right - left) < 0.5 * symbol::anchor(symbols).size
     }
 
-    /// Returns the symbols that were drawn together with the one at `seed`, on the same side of the bar.
+    /// Returns the range of consecutive symbols around index `seed` that lie close together on the same side of the
+    /// bar, such as a whole denominator.
     fn run(&self, symbols: &[Symbol], seed: usize) -> Range<usize> {
         let is_below = |symbol: &Symbol| symbol.bounds.center().y > self.y;
         let (mut run, mut ink) = (seed..seed + 1, symbols[seed].bounds);
@@ -112,7 +114,7 @@ impl Bar {
 
     fn fraction(&self, symbols: &[Symbol], below: Range<usize>) -> Option<Group> {
         let is_above = |at: &usize| symbols.get(*at).is_some_and(|it| self.spans(it) && it.bounds.center().y < self.y);
-        // Browsers draw the denominator first.
+        // The numerator is usually drawn just before the denominator, but in PDFs from browsers it comes just after.
         let above = self.run(symbols, [below.start.wrapping_sub(1), below.end].into_iter().find(is_above)?);
         let (top, bottom) = (&symbols[above.clone()], &symbols[below.clone()]);
         let anchor = symbol::anchor(top);

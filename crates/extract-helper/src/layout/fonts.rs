@@ -74,7 +74,7 @@ impl MathFont {
                 '\u{530}'..='\u{1cff}' => replace(c, OFFICE).unwrap_or(MISNAMED),
                 _ => c,
             },
-            // Ghostscript's name for TeX's epsilon.
+            // Ghostscript maps TeX's epsilon to this unrelated character.
             Self::TexItalic if c == 'ǫ' => 'ϵ',
             _ if !c.is_ascii() => c,
             Self::TexSymbols if c.is_ascii_uppercase() => styled("mathcal", c).unwrap_or(c),
@@ -94,8 +94,8 @@ fn replace(c: char, (from, to): (&str, &str)) -> Option<char> {
     from.chars().zip(to.chars()).find(|(it, _)| *it == c).map(|(_, replacement)| replacement)
 }
 
-/// Returns the character and width of each glyph that the font's `ToUnicode` map names. Returns `None` if the font also
-/// has an encoding.
+/// Returns the character and width of each glyph in the font's `ToUnicode` map. Returns `None` if the font also has an
+/// `Encoding` entry.
 fn named_glyphs(font: &Dict<'_>) -> Option<Vec<(String, f32)>> {
     if font.contains_key(b"Encoding") {
         return None;
@@ -113,7 +113,7 @@ pub fn to_string(text: BfString) -> String {
     }
 }
 
-/// Returns the mathematical fonts of a page, by the key that the renderer gives them.
+/// Returns the mathematical fonts of a page, indexed by the PDF renderer's cache key for each font.
 pub fn of_page(page: &Page<'_>) -> HashMap<u128, MathFont> {
     let (mut found, mut seen) = (HashMap::new(), HashSet::new());
     for resources in std::iter::successors(Some(page.resources()), |resources| resources.parent()) {
@@ -122,7 +122,8 @@ pub fn of_page(page: &Page<'_>) -> HashMap<u128, MathFont> {
     found
 }
 
-/// Adds the mathematical fonts among `fonts`, and those of `forms`. `seen` holds the resources that were searched.
+/// Adds the mathematical fonts in `fonts` to `found`, then recurses into the PDF form objects in `forms`. `seen`
+/// prevents searching the same resource dictionary twice.
 fn collect(
     fonts: &Dict<'_>,
     forms: &Dict<'_>,
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn corrects_tex_codes() {
+    fn tex_font_codes_are_mapped_to_unicode() {
         assert_eq!(MathFont::TexSymbols.correct("2".into(), 667.0, 500.0), "∈");
         assert_eq!(MathFont::Blackboard.correct("R".into(), 722.0, 700.0), "ℝ");
         assert_eq!(MathFont::TexExtension.correct("6".into(), 667.0, 600.0), MISNAMED.to_string());

@@ -1,4 +1,5 @@
-//! Uses the text parser to identify the glyphs that the renderer can't map to a character.
+//! Identifies glyphs that the PDF renderer can't map to a character, by looking up what the PDF text parser read at the
+//! same position.
 
 use std::collections::HashMap;
 
@@ -8,9 +9,11 @@ use super::fonts::MISNAMED;
 use super::ink::{Glyph, Ink};
 use super::symbol::is_unknown;
 
-/// Parts of the names of fonts whose character codes are not ASCII. The parser reads TeX's ∑ as `X`, for example.
+/// Substrings that identify symbol fonts by name. The text parser misreads these fonts' character codes as ASCII, so
+/// TeX's ∑ becomes `X`, for example.
 const SYMBOL_FONTS: [&str; 10] = ["CMSY", "CMBSY", "CMEX", "CMMI", "MSAM", "MSBM", "MATH", "SYMBOL", "DING", "XSY"];
-/// The smallest plausible font size, in points. A smaller value is really the size of one pixel of a bitmap font.
+/// The smallest plausible font size, in points. Bitmap fonts can report less, because they give the size of one pixel
+/// instead.
 const MIN_FONT_SIZE: f64 = 1.5;
 
 /// A character as the text parser read it.
@@ -22,7 +25,7 @@ pub struct ParsedChar {
     pub font: String,
 }
 
-/// Returns true if [`identify`] has anything to do.
+/// Returns true if any glyph lacks its text or outline, so that [`identify`] needs to fill in the details.
 pub fn needs_parser(ink: &Ink) -> bool {
     ink.glyphs.iter().any(is_incomplete)
 }
@@ -42,7 +45,7 @@ pub fn identify(ink: &mut Ink, parsed: &[ParsedChar]) {
     }
     let mut advances: Vec<f32> = parsed.iter().filter(|it| it.letter.is_lowercase()).map(|it| it.advance).collect();
     advances.sort_by(f32::total_cmp);
-    // A typical letter is half an em wide.
+    // Estimate the font size from the median width of the lowercase letters, which is about half an em.
     let typical_size =
         advances.get(advances.len() / 2).map_or(10.0, |advance| 2.0 * f64::from(*advance)).max(MIN_FONT_SIZE);
     for glyph in ink.glyphs.iter_mut().filter(|glyph| is_incomplete(glyph)) {

@@ -16,7 +16,7 @@ use hayro::vello_cpu::kurbo::{Affine, BezPath, PathSeg, Point, Rect, Shape as _}
 
 use super::fonts::{self, MathFont};
 
-/// The size of the em square in the outlines of glyphs.
+/// The number of font units in one em. Glyph outlines are measured in these units.
 const UNITS_PER_EM: f64 = 1000.0;
 /// The maximum height, in points, of a filled path that can be part of a formula.
 const MAX_FORMULA_HEIGHT: f64 = 150.0;
@@ -25,7 +25,7 @@ const MAX_FORMULA_HEIGHT: f64 = 150.0;
 #[derive(Debug, Default)]
 pub struct Ink {
     pub page: Rect,
-    /// Converts from the PDF's own coordinates.
+    /// Converts the PDF's own coordinates to the page coordinates used in this struct.
     pub transform: Affine,
     pub glyphs: Vec<Glyph>,
     pub shapes: Vec<Shape>,
@@ -86,7 +86,7 @@ pub fn record<'a>(page: &Page<'a>, cache: &InterpreterCache<'a>) -> Ink {
 struct Recorder {
     ink: Ink,
     fonts: HashMap<u128, MathFont>,
-    /// The bounds of the clipping paths. Each lies within the one before.
+    /// The stack of active clipping regions, as bounding boxes. Each lies within the previous one.
     clips: Vec<Rect>,
     /// The bounding box of each glyph seen so far, in font units.
     outlines: HashMap<u128, Rect>,
@@ -176,7 +176,8 @@ impl<'a> Device<'a> for Recorder {
         }
         let (path, is_filled) = (transform * path, matches!(mode, PathDrawMode::Fill(_)));
         if is_filled && path.bounding_box().height() < MAX_FORMULA_HEIGHT {
-            // Office draws all brackets and bars of a formula as one path.
+            // Split the path into its pieces, because Microsoft Office draws all brackets and bars of a formula as one
+            // path.
             for part in path.subpaths() {
                 self.add_path(&part.iter().copied().collect(), true);
             }
@@ -187,7 +188,7 @@ impl<'a> Device<'a> for Recorder {
 
     fn draw_image(&mut self, image: Image<'a, '_>, transform: Affine) {
         let pixels = Rect::new(0.0, 0.0, image.width().into(), image.height().into());
-        // dvips draws rules as images of one pixel.
+        // TeX's `dvips` draws straight lines, such as fraction bars, by stretching a one-pixel image.
         let kind = if pixels.area() <= 4.0 { ShapeKind::Straight } else { ShapeKind::Image };
         self.add_shape(transform.transform_rect_bbox(pixels), kind, false);
     }

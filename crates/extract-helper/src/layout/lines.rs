@@ -51,7 +51,7 @@ struct Line<'a> {
     /// The last symbol on the baseline.
     last: &'a Symbol,
     right: f64,
-    /// The tallest of the tall brackets.
+    /// The line's tallest bracket so far, counting only those that can enclose several rows, as in a matrix.
     bracket: Option<&'a Symbol>,
 }
 
@@ -89,7 +89,8 @@ impl<'a> Line<'a> {
             (self.anchor, self.last) = (if is_better { next } else { anchor }, next);
             return true;
         }
-        // The line began with a script, such as the number of a footnote or the upper limit of a sum.
+        // If the line began with a small raised symbol, such as a footnote number or the upper limit of a sum, `next`
+        // may be the first symbol on the real baseline.
         let is_under_limit = next.is_large_operator()
             && (gap < 0.0 && next.right > anchor.left)
             && (-0.2..0.6).contains(&((next.bounds.y0 - anchor.y) / size));
@@ -123,7 +124,7 @@ impl<'a> Line<'a> {
                 // table.
                 return if (self.right - 0.2 * size..right + 0.45 * size).contains(&symbol.left) { at } else { 0 };
             }
-            // An upper limit is drawn before its operator, so it may start further away.
+            // Allow a wider gap before a small symbol. It may be the upper limit of a ∑ that hasn't been drawn yet.
             let reach = if symbol.is_smaller(self.anchor) { 2.0 } else { 1.0 };
             if symbol.offset(self.anchor).abs() > 2.2
                 || !(self.last.left - 6.0 * size..right + reach * size).contains(&symbol.left)

@@ -34,7 +34,7 @@ pub use ink::{Ink, record};
 /// The line spacing, in ems, above which two lines belong to different paragraphs.
 const PARAGRAPH_GAP: f64 = 1.7;
 
-/// A line of text with its place on the page.
+/// A line of text with its position on the page.
 struct Line {
     text: String,
     bounds: Rect,
@@ -93,7 +93,8 @@ fn place_of(picture: Rect, lines: &[Line]) -> usize {
     lines.iter().position(|line| line.is_label_of(picture)).or(nearest).unwrap_or(lines.len())
 }
 
-/// Joins lines into a page, with a mark for each picture. Pictures in the same place share a mark.
+/// Joins `lines` into the text of a page, inserting a placeholder for each picture. Pictures between the same two lines
+/// share one placeholder.
 fn join(lines: &[Line], pictures: &[Rect], page: Rect) -> String {
     // Handle slide backgrounds separately, so that the text on them isn't mistaken for a picture's labels.
     let (backgrounds, pictures): (Vec<Rect>, Vec<Rect>) = pictures.iter().partition(|it| it.area() > 0.6 * page.area());

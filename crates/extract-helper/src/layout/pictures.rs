@@ -19,7 +19,7 @@ const MAX_GROUPS: usize = 300;
 const MAX_TEXT_IN_DRAWING: f64 = 0.12;
 const MAX_TEXT_IN_CHART: f64 = 0.025;
 
-/// Shapes that touch.
+/// A cluster of shapes that touch or nearly touch, and so may form one picture.
 #[derive(Clone, Copy)]
 struct Group {
     bounds: Rect,
@@ -28,8 +28,10 @@ struct Group {
     has_drawing: bool,
 }
 
-/// Returns the pictures that stand between lines. A picture within a line is added to `symbols`, and symbols that are
-/// struck out are marked as damaged.
+/// Returns the bounds of the pictures that lie between lines of text.
+///
+/// Also updates `symbols`: inserts a placeholder for each picture inside a line, and marks crossed-out symbols as
+/// damaged (unreadable).
 pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
     let is_straight = |shape: &&Shape| shape.kind == ShapeKind::Straight;
     // Leave out frames and backgrounds, which would merge all the shapes inside them into one group.
@@ -68,7 +70,8 @@ pub fn find(ink: &Ink, symbols: &mut Vec<Symbol>) -> Vec<Rect> {
     pictures
 }
 
-/// Filters out the shapes that are brackets or root signs, and marks the formulas that they belong to as damaged.
+/// Returns `shapes` without those that draw a bracket or a root sign. Marks the mathematical symbols next to such a
+/// shape as damaged (unreadable).
 fn without_brackets(shapes: &[Shape], symbols: &mut [Symbol]) -> Vec<Shape> {
     let (mut others, mut checked) = (Vec::new(), 0);
     for shape in shapes {

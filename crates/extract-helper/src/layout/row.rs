@@ -9,7 +9,7 @@ use super::symbol::{self, Symbol};
 const MAX_DEPTH: usize = 6;
 /// A gap wider than this many ems counts as a space.
 const WORD_GAP: f64 = 0.14;
-/// Relations that may have a note above or below them.
+/// Relation signs that may have small text above or below them, such as "def" over `=`.
 const RELATIONS: &str = "=→⇒⇔≤≥≈∼";
 /// Long arrows, which TeX puts together from two glyphs.
 const LONG_ARROWS: [(&str, &str); 5] = [("⇐⇒", "⇔"), ("=⇒", "⇒"), ("⇐=", "⇐"), ("−→", "→"), ("←−", "←")];
@@ -17,7 +17,7 @@ const LONG_ARROWS: [(&str, &str); 5] = [("⇐⇒", "⇔"), ("=⇒", "⇒"), ("�
 /// A symbol on the baseline, with its subscripts and superscripts.
 #[derive(Default)]
 struct Item<'a> {
-    /// `None` if the scripts stand alone, like the number of a footnote.
+    /// The symbol on the baseline. `None` if a superscript or subscript stands alone, like a footnote number.
     base: Option<&'a Symbol>,
     spaces: usize,
     below: Vec<Symbol>,
@@ -25,7 +25,7 @@ struct Item<'a> {
     damaged: bool,
 }
 
-/// The parts between two spaces.
+/// A piece of text or of a formula between two spaces.
 #[derive(Default)]
 struct Word {
     spaces: usize,
@@ -46,7 +46,7 @@ fn nested_text(symbols: &[Symbol], depth: usize) -> Option<String> {
     words.iter().all(|word| !word.damaged).then(|| write(words).trim().to_owned())
 }
 
-/// Returns the text of a line, with a mark for each formula that is not understood. Also returns whether the line has
+/// Returns the text of a line, with a placeholder for each unreadable formula. Also returns whether the line contains
 /// any mathematics.
 pub fn line_text(symbols: &[Symbol]) -> (String, bool) {
     let items = items(symbols);
@@ -128,11 +128,12 @@ fn words(items: &[Item<'_>], depth: usize) -> Vec<Word> {
     words
 }
 
-/// Attaches each run of symbols that is off the baseline to the symbol that it belongs to.
+/// Groups `symbols` into items, each a symbol on the baseline with its subscripts and superscripts.
 fn items(symbols: &[Symbol]) -> Vec<Item<'_>> {
     let anchor = symbol::anchor(symbols);
     let is_base = |symbol: &Symbol| !symbol.upright || symbol.is_level(anchor);
-    // The superscript of a subscript may be back on the baseline.
+    // A subscript's own superscript can land on the main baseline. Recognise it by being small and close to the
+    // previous symbol.
     let is_nested = |pair: &[Symbol]| {
         pair[1].is_smaller(anchor) && !pair[1].centred && pair[1].left - pair[0].right < WORD_GAP * anchor.size
     };
@@ -158,7 +159,7 @@ fn items(symbols: &[Symbol]) -> Vec<Item<'_>> {
             items.push(Item { spaces: usize::from(right.is_some()), ..Item::default() });
         }
         attach(&mut items, scripts, anchor);
-        // TeX leaves a little space after a script.
+        // TeX leaves a little space after a subscript or superscript. Don't count it as a gap between words.
         right = Some(right.unwrap_or(f64::MIN).max(symbol::extent(scripts).1 + 0.04 * anchor.size));
     }
     items
@@ -170,7 +171,8 @@ fn spaces_before(symbol: &Symbol, gap: f64) -> usize {
     if !symbol.upright || (symbol.spaces > 0 && gap > 0.05) { symbol.spaces } else { usize::from(gap > min_gap) }
 }
 
-/// Splits off the end of `run` that is centred above `next`. TeX draws an upper limit before its operator.
+/// Splits `run` in two. The second part is the upper limit of the operator `next`, such as the n above ∑, and may be
+/// empty. TeX draws that limit before the operator, so it ends up at the end of `run`.
 fn split_upper_limit<'a>(run: &'a [Symbol], next: Option<&Symbol>) -> (&'a [Symbol], &'a [Symbol]) {
     let start = next.filter(|next| takes_limits(next)).and_then(|next| {
         let above = run.iter().rev().take_while(|symbol| symbol.bounds.center().y < next.bounds.y0).count();

@@ -7,7 +7,7 @@ use unicode_normalization::char::is_combining_mark;
 
 use super::ink::Glyph;
 
-/// The height of fraction bars and minus signs above the baseline.
+/// The height of the math axis above the baseline, in ems. Fraction bars and minus signs lie on this axis.
 const AXIS: f64 = 0.25;
 const LARGE_OPERATORS: &str = "∑∏∐∫∬∭∮⋃⋂⋁⋀⨁⨂";
 const BRACKETS: &str = "([{⟨⌊⌈)]}⟩⌋⌉|‖";
@@ -27,7 +27,7 @@ const VARIANTS: [(&str, char); 11] = [
     // minus.
     ("·", '⋅'),
 ];
-/// Accents that stand alone, and their combining forms.
+/// Maps standalone accent characters to the matching Unicode combining characters.
 const ACCENTS: [(&str, char); 13] = [
     ("`", '\u{300}'),
     ("´", '\u{301}'),
@@ -44,22 +44,23 @@ const ACCENTS: [(&str, char); 13] = [
     ("˛", '\u{328}'),
 ];
 
-/// A character, or a part of a formula that acts like one.
+/// A character, or a piece of a formula that is positioned as one unit, such as a whole fraction.
 #[derive(Clone, Debug)]
 #[allow(clippy::struct_excessive_bools, reason = "independent properties")]
 pub struct Symbol {
     pub part: Part,
-    /// The horizontal space that the symbol takes, in points.
+    /// The symbol's left edge, in points. The symbol takes up the space from here to `right`.
     pub left: f64,
     pub right: f64,
     /// The bounding box of the symbol's visible outline.
     pub bounds: Rect,
-    /// Its baseline, or its middle if it is `centred`.
+    /// The vertical position of the symbol's baseline, or of its middle if `centred` is true.
     pub y: f64,
-    /// True for fractions, large operators and tall brackets, which are centred on the axis of their line.
+    /// True for fractions, large operators and tall brackets. They don't sit on the baseline, but are vertically
+    /// centred at the height of a minus sign.
     pub centred: bool,
     pub size: f64,
-    /// The number of space characters that were drawn before it.
+    /// The number of space characters that were drawn before this symbol.
     pub spaces: usize,
     pub upright: bool,
     /// True if the symbol, or any part of it, couldn't be recognised.
@@ -142,7 +143,7 @@ pub fn anchor(symbols: &[Symbol]) -> &Symbol {
     largest.min_by_key(|symbol| symbol.centred).unwrap_or(&symbols[0])
 }
 
-/// Returns the bounding box of the ink of `symbols`.
+/// Returns the bounding box of the visible outlines of `symbols`.
 pub fn bounds(symbols: &[Symbol]) -> Rect {
     symbols.iter().map(|symbol| symbol.bounds).reduce(|one, other| one.union(other)).unwrap_or_default()
 }
@@ -171,7 +172,7 @@ pub fn from_glyphs(glyphs: &[Glyph]) -> Vec<Symbol> {
             spaces.push(glyph.origin);
             continue;
         }
-        // The spaces at the end of a line don't indent the next one.
+        // Only count spaces on this glyph's own line, so that the previous line's trailing spaces don't indent it.
         let is_before = |space: &Point| !glyph.upright || (space.y - glyph.origin.y).abs() < 0.7 * glyph.size;
         let symbol = from_glyph(glyph, spaces.drain(..).filter(is_before).count());
         match symbols.last_mut().filter(|last| is_next_piece(last, &symbol)) {
@@ -196,7 +197,7 @@ pub fn from_glyphs(glyphs: &[Glyph]) -> Vec<Symbol> {
 fn from_glyph(glyph: &Glyph, spaces: usize) -> Symbol {
     let is_math =
         |c: char| matches!(c, '‖' | '\u{2200}'..='\u{22ff}' | '\u{239b}'..='\u{23b3}' | '\u{1d400}'..='\u{1d7ff}');
-    // Slanted capitals reach beyond their width.
+    // An italic capital can extend past its advance width, so also consider the right edge of its outline.
     let overhang = if glyph.text.starts_with(char::is_uppercase) { glyph.bounds.x1 } else { f64::MIN };
     let mut symbol = Symbol {
         part: Part::Text(glyph.text.chars().map(plain_form).collect()),
@@ -290,8 +291,8 @@ fn overlay(symbols: &mut [Symbol], at: usize) -> bool {
     false
 }
 
-/// If the symbol at `at` is an accent over one other symbol, puts it on that symbol and returns true. An accent over
-/// several symbols is damaged.
+/// If the symbol at `at` is an accent over one other symbol, merges it into that symbol and returns true. An accent
+/// that spans several symbols is marked as damaged (unreadable) instead.
 fn accent(symbols: &mut [Symbol], at: usize) -> bool {
     const REACH: usize = 8;
     let symbol = &symbols[at];

@@ -56,7 +56,7 @@ impl Sink for String {
     }
 }
 
-/// Connects a sink to serde.
+/// Wraps a `Sink` to implement serde's `DeserializeSeed` and `Visitor` for it.
 struct Seed<'a, S>(&'a mut S);
 
 impl<'de, S: Sink> DeserializeSeed<'de> for Seed<'_, S> {

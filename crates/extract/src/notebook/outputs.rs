@@ -25,7 +25,7 @@ impl Sink for Outputs {
     }
 }
 
-/// One output.
+/// One output of a notebook cell, such as printed text, a result or an error.
 #[derive(Default)]
 struct Output {
     kind: String,
@@ -80,13 +80,13 @@ impl Sink for Traceback {
     }
 }
 
-/// The formats in which an output is stored.
+/// The alternative representations of one cell output, such as `text/plain` and `image/png`.
 #[derive(Default)]
 struct Formats {
     has_picture: bool,
     /// The output's text in each format, in the order of [`READABLE`].
     readable: [String; READABLE.len()],
-    /// The name of the first format.
+    /// The name of the output's first format, such as `text/html`. It is shown if no format is readable.
     first: Option<String>,
 }
 
