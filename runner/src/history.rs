@@ -1,6 +1,7 @@
 //! Puts a submission's git history beside its files, for tests that read it.
 //!
-//! The packs come from a student, so git only reads them inside the sandbox.
+//! The history arrives as git packs. They come from a student and can't be trusted, so git only reads them inside the
+//! sandbox.
 
 use std::path::Path;
 
@@ -9,13 +10,13 @@ use lectern_cli::Result;
 use crate::check::{Step, Workspace};
 use crate::process;
 
-/// The folder inside the sandbox that holds the packs.
+/// The folder inside the sandbox that holds the submission's git packs.
 const PACKS: &str = "/run/lectern/history";
 /// The exit code of [`UNPACK`] if git is not installed.
 const NO_GIT: i32 = 127;
 
-/// A script that builds the repository. `$0` is the folder with the packs, and `$1` is the commit. The submitted files
-/// stay as they are, and a submitted `.git` is replaced.
+/// A script that builds a git repository around the submitted files, without changing them. `$0` is the folder with the
+/// git packs, and `$1` is the submitted commit. If the student submitted a `.git`, it is replaced.
 const UNPACK: &str = r#"command -v git >/dev/null || exit 127
 rm -rf .git
 [ -n "$1" ] || exit 1
@@ -35,7 +36,7 @@ rm -rf .git
 pub struct History<'a> {
     /// The submitted commit, or empty if the submission has no history.
     pub commit: &'a str,
-    /// A folder with the packs. Their names sort from oldest to newest.
+    /// A folder with the history's git packs. Sorting them by name orders them from oldest to newest.
     pub packs: &'a Path,
 }
 

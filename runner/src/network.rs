@@ -10,7 +10,7 @@ use lectern_cli::{Error, Result};
 use crate::StateDir;
 use crate::sandbox::{Mount, Sandbox};
 
-/// The runner's variables that a sandbox with network access inherits.
+/// The environment variables that the runner passes on to a sandbox with network access.
 const INHERITED: [&str; 13] = [
     "http_proxy",
     "https_proxy",
@@ -36,14 +36,14 @@ const CA_VARIABLES: [&str; 7] = [
     "NODE_EXTRA_CA_CERTS",
     "CARGO_HTTP_CAINFO",
 ];
-/// Where Debian, Fedora and SUSE keep their CAs.
+/// The paths of the CA certificate bundle on Debian, Fedora and SUSE.
 const CA_FILES: [&str; 3] =
     ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
-/// The path of the host's CAs inside the sandbox.
+/// The path at which the host's CA certificates are mounted in the sandbox.
 const CA_FILE_IN_SANDBOX: &str = "/run/lectern/authorities.pem";
-/// Where Debian and Fedora keep their CAs for Java.
+/// The paths of Java's trust store on Debian and Fedora.
 const JAVA_CA_FILES: [&str; 2] = ["/etc/ssl/certs/java/cacerts", "/etc/pki/java/cacerts"];
-/// The path of the host's CAs for Java inside the sandbox.
+/// The path at which the host's Java trust store is mounted in the sandbox.
 const JAVA_CA_FILE_IN_SANDBOX: &str = "/run/lectern/cacerts";
 
 /// Matches the credentials in a URL, or a Java property with a password. The groups hold the text around the secret.
@@ -61,8 +61,8 @@ pub fn ca_file() -> Option<PathBuf> {
     chosen.into_iter().chain(CA_FILES.map(PathBuf::from)).find(|path| path.is_file())
 }
 
-/// Adds the host's settings to a sandbox. Files are copied to `folder`, since the sandbox's user may not reach the
-/// originals.
+/// Adds the host's proxy, mirror and certificate settings to a sandbox. Certificate files are first copied to `folder`,
+/// since the sandbox's user might not be able to read the originals.
 pub fn add_host_settings(sandbox: &mut Sandbox, state: &StateDir, folder: &Path) -> Result<()> {
     let unattended = [("DEBIAN_FRONTEND", "noninteractive"), ("PIP_BREAK_SYSTEM_PACKAGES", "1")];
     sandbox.variables.extend(unattended.map(|(name, value)| (name.into(), value.into())));
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hides_passwords() {
+    fn passwords_in_urls_and_java_properties_are_hidden() {
         let output = "http://ada:secret@proxy:3128/ -Dhttps.proxyPassword=secret https://host/@scope/name";
         assert_eq!(hide_passwords(output), "http://***@proxy:3128/ -Dhttps.proxyPassword=*** https://host/@scope/name");
     }

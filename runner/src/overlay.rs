@@ -15,7 +15,7 @@ use ulid::Ulid;
 use crate::process::UserMapping;
 use crate::sandbox::{Mount, Sandbox};
 
-/// The overlays of one program, ready to be mounted.
+/// The overlay file systems for one sandboxed program, ready to be mounted.
 #[derive(Debug)]
 pub struct Overlays {
     /// The folder in which `script` must run.
@@ -67,8 +67,8 @@ impl Overlays {
 
 /// Creates each mount point that lies in a writable folder.
 ///
-/// An image or an earlier program may have put a symlink there. Old versions of bubblewrap would follow it, and create
-/// folders on the host.
+/// An image or an earlier program may have put a symlink in a mount point's path. If creating the mount point were left
+/// to bubblewrap, old versions would follow that symlink and create folders on the host.
 fn create_mount_points(sandbox: &Sandbox, users: UserMapping) -> io::Result<()> {
     let mut writable: Vec<(&Path, &Path)> = Vec::new();
     for mount in &sandbox.mounts {
@@ -77,7 +77,7 @@ fn create_mount_points(sandbox: &Sandbox, users: UserMapping) -> io::Result<()> 
             Mount::Overlay { at, .. } => (at, false),
         };
         let parent = writable.iter().rev().find_map(|(top, parent)| Some((top, at.strip_prefix(parent).ok()?)));
-        // `/run` is a new tmpfs in each sandbox.
+        // Skip mount points under `/run`, which is a new, empty tmpfs in each sandbox.
         if let Some((top, path)) = parent.filter(|_| !at.starts_with("/run")) {
             create_folders(top, if is_file { path.parent().unwrap_or(path) } else { path }, users)?;
         }
@@ -93,8 +93,8 @@ fn create_mount_points(sandbox: &Sandbox, users: UserMapping) -> io::Result<()> 
     Ok(())
 }
 
-/// Creates the folders of the relative `path` below `top`, owned by the sandbox's root. Anything else in their place is
-/// replaced, and no symlink is followed.
+/// Creates `top/path` like `mkdir -p`, but never follows symlinks. A file or symlink that is in the way is replaced.
+/// New folders belong to the sandbox's root user.
 pub fn create_folders(top: &Path, path: &Path, users: UserMapping) -> io::Result<()> {
     let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
     let mode = Mode::from_raw_mode(0o755);

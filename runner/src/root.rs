@@ -14,11 +14,12 @@ use crate::sandbox::{Mount, Sandbox};
 use crate::system::SystemParts;
 use crate::{StateDir, System, network, overlay, state};
 
-/// The `PATH` of a system that doesn't set one.
+/// The `PATH` to use unless the image sets its own.
 const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-/// The folder with `sudo`. It comes first in `PATH`, because the system's own `sudo` can't work in a sandbox.
+/// The folder with Lectern's replacement for `sudo`. It comes first in `PATH`, because the real `sudo` can't work in a
+/// sandbox.
 const FIRST_IN_PATH: &str = "/run/lectern/bin";
-/// The contents of `/etc/hosts`. Images leave this file to the container engine.
+/// The contents of the sandbox's `/etc/hosts`. Images expect the container engine to provide this file.
 const HOSTS: &str = "127.0.0.1 localhost sandbox\n::1 localhost\n";
 /// The name of the layer's subfolder for changes to `/`. Separately mounted folders, such as `/usr`, get subfolders
 /// under their own names, which never clash with this one.
@@ -34,7 +35,7 @@ impl Layer {
         Self(folder)
     }
 
-    /// Returns the folder with the changes to one part of the system.
+    /// Returns the folder with this layer's changes to one mount. `part` is `ROOT_PART`, or a name such as `usr`.
     fn files(&self, part: &Path) -> PathBuf {
         self.0.join("files").join(part)
     }
@@ -56,16 +57,16 @@ pub struct Root {
 }
 
 impl Root {
-    /// Creates a root from a system and `layers`, lowest first. The disk limit only covers `writes` if it is inside the
-    /// program's scratch folder.
+    /// Creates a root file system by stacking `layers`, lowest first, on `system`. All changes go to the layer
+    /// `writes`. They only count towards the disk limit if that layer is inside the program's scratch folder.
     pub fn new(state: &StateDir, system: &System, layers: &[Layer], writes: Layer) -> Result<Self> {
         Self::create(state, system, layers, writes, UserMapping::unprivileged())
     }
 
-    /// Creates a root for installing packages.
+    /// Creates a root file system in which `setup.sh` can install packages.
     ///
-    /// The files of the host's system belong to the host's root. Only that user can replace them, so a runner that is
-    /// root keeps the host's user IDs here. An image doesn't need that.
+    /// Without an image, the system files belong to the host's root user, and no other user can replace them. So in
+    /// that case, a runner that runs as root keeps the host's user IDs instead of mapping them to unprivileged ones.
     pub fn for_setup(state: &StateDir, system: &System, writes: Layer) -> Result<Self> {
         let users = match (UserMapping::unprivileged(), system) {
             (UserMapping::Shifted, System::Host | System::Folder(_)) => UserMapping::Identity,
@@ -91,7 +92,7 @@ impl Root {
         Ok(root)
     }
 
-    /// Returns the user mapping that programs in this root need.
+    /// Returns the user ID mapping that programs need in order to run in this file system.
     pub fn users(&self) -> UserMapping {
         self.users
     }
@@ -102,7 +103,8 @@ impl Root {
         format!("{FIRST_IN_PATH}:{}:/run/lectern", own.map_or(DEFAULT_PATH, |(_, value)| value))
     }
 
-    /// Describes a sandbox with this root and no network. If a variable is added again, the last value wins.
+    /// Returns the settings for a sandbox with this file system and no network. To override an environment variable,
+    /// append it to `variables`: the last value wins.
     pub fn sandbox(&self, directory: &str) -> Sandbox {
         let overlay = |lower: &[PathBuf], part: &Path, at: PathBuf| {
             let layers = self.layers.iter().map(|layer| layer.files(part)).filter(|folder| folder.exists());
@@ -126,14 +128,15 @@ impl Root {
         Sandbox { mounts, variables, directory: directory.into(), network: false }
     }
 
-    /// Describes a sandbox that reaches the network as the host does. Only approved scripts may run in it.
+    /// Returns the settings for a sandbox that shares the host's network. Only approved scripts may run in it.
     pub fn online_sandbox(&self, directory: &str) -> Result<Sandbox> {
         let mut sandbox = Sandbox { network: true, ..self.sandbox(directory) };
         let of_host = |path: &str| fs::read(path).unwrap_or_default();
         self.write("/etc", "resolv.conf", &of_host("/etc/resolv.conf"))?;
         self.write("/etc", "hosts", &[HOSTS.as_bytes(), &of_host("/etc/hosts")].concat())?;
         if self.users == UserMapping::CurrentUser {
-            // apt downloads as a user of its own, but this sandbox has only one user.
+            // Tell apt to download as root. It normally switches to the user `_apt`, but this sandbox has only one
+            // user.
             self.write("/etc/apt/apt.conf.d", "lectern", b"APT::Sandbox::User \"root\";\n")?;
         }
         network::add_host_settings(&mut sandbox, &self.state, &self.writes.0)?;
@@ -147,14 +150,14 @@ impl Root {
         Ok(top.join(path))
     }
 
-    /// Opens the files that programs wrote to a folder in the sandbox.
+    /// Opens the host folder that holds the files that programs wrote under the sandbox path `at`.
     pub fn open_folder(&self, at: &str) -> Result<Folder> {
         let (top, path) = self.locate(at);
         let folder = Folder::open(&top).and_then(|top| top.open_folder(Path::new(".").join(path).as_os_str()));
         folder.map_err(|error| Error::io(at, error))
     }
 
-    /// Finishes and returns the layer that received this root's writes, so that later roots can build on it.
+    /// Finishes and returns the layer with this file system's changes, so that later runs can use it as a lower layer.
     pub fn keep(self) -> Result<Layer> {
         let io_error = |error| Error::io(&self.writes.0, error);
         drop(state::ScratchDir::adopt(self.writes.work()));

@@ -1,4 +1,4 @@
-//! Tests of images, and of the writable system that each run gets.
+//! Tests of container images, and of the writable root file system that each run gets.
 
 use std::fs;
 use std::net::{TcpListener, TcpStream};
@@ -11,7 +11,8 @@ use serde_json::{Value, json};
 
 use crate::common::{Fixture, RunOutput};
 
-/// Creates a bundle that runs `script`, and the tiny image. Returns the image's files in both formats.
+/// Creates a bundle that runs `script`, and builds a tiny container image. Returns the fixture and the paths of the
+/// image's two archives, one in Docker's format and one in OCI's.
 fn with_image(script: &str) -> (Fixture, [String; 2]) {
     let fixture = Fixture::new().autograder(&format!("{script}\necho '{{\"score\": 1}}' > results/results.json"));
     let files = crate::tiny_image::build(&fixture.path("image")).map(|path| path.display().to_string());
@@ -27,7 +28,7 @@ fn image(fixture: &Fixture, arguments: &[&str]) -> Result<Value, String> {
 }
 
 #[test]
-fn runs_in_image_of_either_format() {
+fn checker_runs_in_docker_and_oci_images() {
     let (fixture, files) = with_image("greet; [ -e /deleted ] || echo deleted; [ -e /usr/bin/git ] || echo alone");
     for file in &files {
         let run = fixture.check(&["--image", file]);
@@ -67,7 +68,7 @@ fn disk_limit_covers_writes_to_system_folders() {
 }
 
 #[test]
-fn host_system_is_writable_but_unchanged() {
+fn writing_to_system_folders_does_not_change_host() {
     let files = "/lectern-x /etc/lectern-x /usr/local/bin/lectern-x /opt/lectern-x";
     let script =
         format!("cat {files} 2>/dev/null; echo x | tee {files} && echo '{{\"score\": 1}}' > results/results.json");
@@ -80,7 +81,7 @@ fn host_system_is_writable_but_unchanged() {
 }
 
 #[test]
-fn run_can_add_a_user() {
+fn sandboxed_script_can_create_a_user() {
     if !rustix::process::getuid().is_root() {
         return crate::skip::skip("only root's sandboxes have several users");
     }
@@ -104,7 +105,7 @@ fn non_root_user_runs_image() {
 }
 
 #[test]
-fn installed_default_is_used_until_removed() {
+fn default_image_is_used_until_it_is_removed() {
     let (fixture, [file, _]) = with_image("echo ${GREETING:-host}");
     let id = image(&fixture, &["install", &file, "--name", "default"]).unwrap()["id"].clone();
     assert_eq!(image(&fixture, &["list"]).unwrap()["images"], json!([{"id": id, "names": ["default"]}]));
@@ -116,7 +117,7 @@ fn installed_default_is_used_until_removed() {
 }
 
 #[test]
-fn refuses_damaged_image() {
+fn damaged_image_cannot_be_installed() {
     let (fixture, [file, _]) = with_image("");
     let mut bytes = fs::read(&file).unwrap();
     let at = bytes.windows(9).rposition(|window| window == b"original\n").unwrap();
@@ -139,7 +140,7 @@ impl Drop for Registry {
 }
 
 #[test]
-fn pinned_image_survives_moved_tag() {
+fn pinned_image_is_unchanged_when_its_tag_moves() {
     let (fixture, _) = with_image("greet");
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let storage = json!({"filesystem": {"rootdirectory": fixture.path("registry")}});

@@ -20,14 +20,14 @@ fn assert_fails(fixture: &Fixture, expected: &str) {
 }
 
 #[test]
-fn reports_missing_tool_in_classroom_bundle() {
+fn missing_tool_in_classroom_bundle_is_reported() {
     assert_fails(&classroom("", "no-such-tool hello.sh"), "no `no-such-tool`");
     assert_fails(&classroom("no-such-tool hello.sh 2>/dev/null", "sh hello.sh"), "no `no-such-tool`");
     assert_fails(&classroom("", "/usr/bin/no-such-tool hello.sh"), "no `/usr/bin/no-such-tool`");
 }
 
 #[test]
-fn reports_missing_tool_in_gradescope_bundle() {
+fn missing_tool_in_gradescope_bundle_is_reported() {
     for command in [
         "if grep -q Hello submission/hello.sh; then no-such-tool 2>/dev/null; fi",
         "grep -q Hello submission/hello.sh && lectern-check student no-such-tool 2>/dev/null",
@@ -38,27 +38,27 @@ fn reports_missing_tool_in_gradescope_bundle() {
     }
 }
 
-/// A missing interpreter must produce an outcome. The runner treats an error without an outcome as its own fault, and
-/// pauses after three such errors.
+/// A missing interpreter must be reported as a failure of the checker, not as an error of the runner. The runner pauses
+/// itself after three errors of its own.
 #[test]
-fn reports_missing_interpreter() {
+fn missing_interpreter_is_reported() {
     assert_fails(&Fixture::new().bundle("run_autograder", "#!/usr/bin/no-such-tool\n"), "no `/usr/bin/no-such-tool`");
 }
 
 #[test]
-fn reports_missing_tool_in_autolab_bundle() {
+fn missing_tool_in_autolab_bundle_is_reported() {
     let makefile = "all:\n\t-@no-such-tool hello.c\n\t@echo '{\"scores\": {\"Correctness\": 0}}'\n";
     assert_fails(&Fixture::new().bundle("autograde-Makefile", makefile).submission("hello.c", ""), "no `no-such-tool`");
 }
 
 #[test]
-fn reports_missing_tool_in_autolab_archive() {
+fn missing_tool_in_autolab_archive_is_reported() {
     let driver = "[ -s answer ] && no-such-tool answer\necho '{scores: {Sum: 0}}'";
     assert_fails(&Fixture::new().lab("autograde-Makefile", driver).submission("answer", "42"), "no `no-such-tool`");
 }
 
 #[test]
-fn reports_failed_download() {
+fn failed_download_is_reported() {
     let fixture = classroom("git clone -q https://example.invalid/tests 2>/dev/null", "sh hello.sh");
     assert_fails(&fixture, "download failed: `git clone");
 }
@@ -87,7 +87,7 @@ fn missing_tool_is_ignored_if_not_needed() {
 }
 
 #[test]
-fn tool_appended_to_path_is_used_instead_of_stand_in() {
+fn tool_added_to_path_during_run_is_found() {
     let install = "mkdir /tmp/bin; echo '#!/bin/sh' > /tmp/bin/late-tool; chmod +x /tmp/bin/late-tool";
     let script = format!("{install}\nPATH+=:/tmp/bin\nlate-tool && {ZERO}");
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
@@ -103,20 +103,20 @@ fn missing_path_or_module_is_ignored_if_unused() {
 }
 
 #[test]
-fn reports_missing_python_module() {
+fn missing_python_module_is_reported() {
     let script = format!("grep -q Hello submission/hello.sh && python3 -m check50 2>/dev/null\n{ZERO}");
     assert_fails(&Fixture::new().autograder(&script).submission("hello.sh", "echo Hello"), "no `check50`");
 }
 
-/// Empty files never reach this download.
+/// The download only starts if the submission has the right content, so the trial run on empty files can't detect it.
 #[test]
-fn reports_download_after_working_code() {
+fn failed_download_that_depends_on_submission_is_reported() {
     let fixture = classroom("grep -q Hello hello.sh && ./pip install six", "sh hello.sh");
     assert_fails(&fixture.bundle("pip", "#!/bin/sh\necho No matching distribution found; exit 1"), "download failed");
 }
 
 #[test]
-fn reports_download_from_indirect_list() {
+fn failed_download_of_indirectly_listed_package_is_reported() {
     let pip = "#!/bin/sh\nif [ -s deps ]; then echo No matching distribution found; exit 1; fi";
     for (setup, requirements) in [
         ("./pip install -r requirements.txt", "-r deps"),

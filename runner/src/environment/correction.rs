@@ -1,8 +1,10 @@
-//! Updates an approved environment with corrected tests, without network access.
+//! Puts an instructor's corrected tests into an environment that was built for the approved tests. This needs no
+//! network access, and so no new approval.
 //!
-//! That is only right if `setup.sh` didn't use the corrected files: it may have copied, compiled or linked them. inotify
-//! shows which ones it left alone. All other files count as used. So do added and deleted files, because the script
-//! may have listed their folder.
+//! Replacing a file is only safe if `setup.sh` didn't use it, since the script may have copied, compiled or linked the
+//! old version. So the runner watches the files with inotify while the script runs. A file counts as used unless
+//! inotify shows that it was untouched. Added and deleted files also count as used, because the script may have listed
+//! their folder.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -22,7 +24,7 @@ use crate::hints::HINTS_FILE;
 use crate::state::remove;
 use crate::{Bundle, Runner};
 
-/// The file in an environment that lists the bundle's files that `setup.sh` didn't use.
+/// The name of a file in the environment's folder. It lists the bundle files that `setup.sh` didn't use.
 const UNUSED_FILE: &str = "unused.json";
 
 /// The result of reusing an approved environment for corrected tests.
@@ -30,7 +32,7 @@ const UNUSED_FILE: &str = "unused.json";
 pub enum Correction {
     /// The environment with the corrected tests.
     Ready(Box<Environment>),
-    /// The preparation may depend on this changed file, so it must run again.
+    /// This file has changed, and `setup.sh` may have used it. The script must run again, which needs a new approval.
     NeedsApproval(PathBuf),
 }
 
@@ -58,7 +60,8 @@ impl UseWatch {
 
     /// Stores the paths of the files that are still in place and unused.
     pub(super) fn save(mut self, environment: &Environment) -> Result<()> {
-        // `setup.sh` itself was certainly opened. If that wasn't reported, the file system reports nothing.
+        // Treat all files as used if inotify lost events, or if it didn't even report that `setup.sh` was opened. The
+        // latter means that this file system doesn't report events.
         if !self.remove_used() || self.files.values().any(|(name, _)| name == Path::new("source/setup.sh")) {
             self.files.clear();
         }
@@ -68,7 +71,7 @@ impl UseWatch {
         fs::write(&path, serde_json::json!(unused).to_string()).map_err(|error| Error::io(&path, error))
     }
 
-    /// Removes each file that has an event. Returns false if events were lost.
+    /// Removes from `self.files` each file that inotify reported an event for. Returns false if events were lost.
     fn remove_used(&mut self) -> bool {
         let Some(inotify) = &self.inotify else { return false };
         let mut buffer = [MaybeUninit::uninit(); 4_096];
@@ -98,7 +101,7 @@ impl Runner {
         let unused = fs::read(environment.folder.join(UNUSED_FILE)).unwrap_or_default();
         let unused: BTreeSet<PathBuf> = serde_json::from_slice(&unused).unwrap_or_default();
         let is_replaceable = |name: &Path| {
-            // `run_autograder` has a second copy, outside of `source`.
+            // `run_autograder` is in both `/autograder/source` and `/autograder`. Both copies must be unused.
             let is_copy_unused = name != Path::new("run_autograder") || unused.contains(name);
             new.contains_key(name) && unused.contains(&Path::new("source").join(name)) && is_copy_unused
         };
@@ -116,7 +119,8 @@ impl Runner {
             if !copied.is_ok_and(|status| status.success()) {
                 return Err(Error::local_file(format!("{} can't be copied", environment.autograder.display())));
             }
-            // `setup.sh` may have left links here, and they must not be followed on the host.
+            // Replace the changed files. This happens outside the sandbox, so never follow a symlink that `setup.sh`
+            // may have created.
             for name in &changed {
                 let target = staged.join("source").join(name);
                 if target.ancestors().skip(1).take_while(|folder| *folder != staged).any(Path::is_symlink) {
@@ -141,7 +145,7 @@ impl Runner {
     }
 }
 
-/// Returns the digest of each file and link in a bundle, by its relative path.
+/// Returns the digest of each file and symlink in a bundle, keyed by relative path.
 fn digests(bundle: &Path) -> Result<BTreeMap<PathBuf, blake3::Hash>> {
     let walk = || -> io::Result<_> {
         let (mut found, mut pending) = (BTreeMap::new(), vec![PathBuf::new()]);

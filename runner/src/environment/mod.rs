@@ -1,4 +1,5 @@
-//! Builds a bundle's environment, once for each runner. Test runs never modify it.
+//! Builds the environment (the file system) that a test bundle runs in. Each runner builds it once, and test runs never
+//! modify it.
 //!
 //! An environment is a base system with up to two layers. The first has everything that `setup.sh` wrote, and the
 //! system packages that the tests install. The second has the package managers' caches ([`caches`]). Building either
@@ -23,8 +24,9 @@ use crate::{Bundle, Limits, Runner, StateDir, System, truncate_middle};
 pub(crate) use caches::{OFFLINE_APT, SHARED_FOLDER};
 pub use correction::Correction;
 
-/// Updates the apt package lists, as other autograders' images have them. Then runs the script `$0`, and installs the
-/// packages in the arguments. A package that fails shows as a failed download when the tests ask for it.
+/// A script that updates apt's package lists, runs the setup script `$0`, and installs the packages given as arguments.
+/// The update is for setup scripts written for other autograders, whose images include those lists. A package that
+/// fails to install is ignored here, and is reported as a failed download when the tests ask for it.
 ///
 /// Also creates `/gradescope`, because setup scripts that restrict permissions expect that folder.
 const SETUP_COMMAND: &str = r#"if command -v apt-get >/dev/null; then apt-get -q update; fi
@@ -43,7 +45,7 @@ pub struct Environment {
     /// The folder that is mounted at `/autograder` during a run.
     autograder: PathBuf,
     system: System,
-    /// Records what has been verified to work in this environment.
+    /// Remembers which searches for missing tools found no problem here, so that they aren't repeated.
     pub(crate) verified: Arc<Verified>,
 }
 
@@ -55,7 +57,8 @@ impl Runner {
         bundle.setup.as_deref().filter(|_| !is_built)
     }
 
-    /// Opens an environment without the packages that the tests download. On first use, this runs `setup.sh`.
+    /// Opens a bundle's environment, running `setup.sh` on first use. Unlike `prepare`, this doesn't cache the packages
+    /// that the tests download.
     pub fn environment(&self, bundle: &Bundle, system: &System) -> Result<Environment> {
         Environment::open(self, bundle, system, None)
     }
@@ -65,14 +68,15 @@ impl Runner {
         Ok(Environment::path(self.state(), &key(bundle, Some(samples))?, system).exists())
     }
 
-    /// Opens an environment with the packages that the tests download. On first use, `setup.sh` runs with network
-    /// access, and so do the tests on each folder in `samples`. Never pass a student's work.
+    /// Opens a bundle's environment, including a cache of the packages that the tests download. On first use, this runs
+    /// `setup.sh`, and then runs the tests on each folder in `samples` to fill the cache. Both have network access, so
+    /// never pass a student's work as a sample.
     pub fn prepare(&self, bundle: &Bundle, system: &System, samples: &[PathBuf]) -> Result<Environment> {
         Environment::open(self, bundle, system, Some(samples))
     }
 }
 
-/// Returns the text that identifies an environment on one system.
+/// Returns an environment's cache key: the bundle's digest, plus the samples' digests if the tests download packages.
 fn key(bundle: &Bundle, samples: Option<&[PathBuf]>) -> Result<String> {
     let Some(samples) = samples.filter(|_| !bundle.downloads().is_empty()) else { return Ok(bundle.digest.clone()) };
     let digests: Vec<String> = samples.iter().map(|folder| folder_digest(folder)).collect::<Result<_>>()?;
@@ -89,7 +93,8 @@ impl Environment {
         Self { autograder: folder.join("autograder"), folder, system: system.clone(), verified: Arc::default() }
     }
 
-    /// Opens the environment, building it on first use. With `samples`, the build also fills the caches.
+    /// Opens the environment, building it on first use. If `samples` is given, the build also caches the packages that
+    /// the tests download.
     fn open(runner: &Runner, bundle: &Bundle, system: &System, samples: Option<&[PathBuf]>) -> Result<Self> {
         let state = runner.state();
         let environment = Self::at(Self::path(state, &key(bundle, samples)?, system), system);
@@ -157,7 +162,7 @@ impl Environment {
         root.keep().map(drop)
     }
 
-    /// Returns the system that the environment is based on.
+    /// Returns the base system, such as an image or the host's own files.
     pub fn system(&self) -> &System {
         &self.system
     }
@@ -167,7 +172,7 @@ impl Environment {
         self.folder.join(LAYERS[1]).exists()
     }
 
-    /// Returns the variables that tell package managers to use the caches.
+    /// Returns the environment variables that tell package managers to use the cached packages.
     pub(crate) fn variables(&self) -> &'static [(&'static str, &'static str)] {
         if self.has_caches() { &caches::VARIABLES } else { &[] }
     }

@@ -44,7 +44,7 @@ pub fn build(staging: &Path, mirrors: &Mirrors) -> Result<()> {
     command.arg("bookworm").arg(staging.join("layer.tar")).args(&mirrors.debian);
     command.env("LECTERN_RECIPE", include_str!("default.sh"));
     command.env("CONDA_CHANNEL", mirrors.conda.as_deref().unwrap_or("conda-forge"));
-    // `/tmp` is often in memory, and too small.
+    // Default to `/var/tmp`, because `/tmp` is often in memory and too small for an image.
     command.env("TMPDIR", std::env::var_os("TMPDIR").unwrap_or_else(|| "/var/tmp".into()));
     let status = command.stdin(Stdio::null()).stdout(io::stderr()).status().map_err(|error| {
         Error::local_file(format!("mmdebstrap: {error}; `apt-get install mmdebstrap debian-archive-keyring`"))
@@ -55,7 +55,8 @@ pub fn build(staging: &Path, mirrors: &Mirrors) -> Result<()> {
     write_layout(staging).map_err(|error| Error::io(staging, error))
 }
 
-/// Turns `layer.tar` into an image with one uncompressed layer. `umoci` would spend minutes compressing it.
+/// Turns `layer.tar` into an OCI image with one uncompressed layer. This avoids `umoci`, which would spend minutes
+/// compressing the layer.
 ///
 /// <https://github.com/opencontainers/image-spec/blob/main/image-layout.md>
 fn write_layout(staging: &Path) -> io::Result<()> {

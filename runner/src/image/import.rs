@@ -1,5 +1,5 @@
-//! Fetches an image with `skopeo` and unpacks it with `umoci`. They verify digests, apply whiteouts, and keep links from
-//! leading out of the root.
+//! Fetches an image with `skopeo` and unpacks it with `umoci`. These tools verify digests, apply whiteouts (files that
+//! a layer deletes), and stop symlinks from escaping the image's root folder.
 
 use std::fs;
 use std::io::{self, Read};
@@ -12,7 +12,8 @@ use serde_json::Value;
 
 use super::reference;
 
-/// The OCI layout and tag of the image that is being unpacked, relative to the staging folder.
+/// The location of the image that is being unpacked, as `FOLDER:TAG`. The folder is an OCI layout inside the staging
+/// folder.
 pub const LAYOUT: &str = "layout:image";
 
 /// An image that `skopeo` can read.
@@ -20,18 +21,18 @@ pub const LAYOUT: &str = "layout:image";
 pub struct Source {
     /// The transport and location, as described in `containers-transports(5)`.
     location: String,
-    /// Whether the registry needs a valid certificate.
+    /// Whether the registry must present a valid TLS certificate.
     verifies_tls: bool,
     /// The image's configuration, exactly as stored.
     pub config: Vec<u8>,
-    /// The registry reference with the digest, if the image is from a registry.
+    /// The image's name as `REPOSITORY@DIGEST`, if the image is from a registry.
     pub pinned: Option<String>,
 }
 
 impl Source {
     /// Opens a file from `docker save` or `podman save`, in Docker's or OCI's format.
     pub fn file(staging: &Path, path: &Path) -> Result<Self> {
-        // skopeo would take a colon in the path for the start of a tag.
+        // Open the file through a symlink, because skopeo would read a colon in the real path as the start of a tag.
         let link = std::path::absolute(path).and_then(|path| symlink(path, staging.join("archive")));
         link.map_err(|error| Error::io(path, error))?;
         Self::open(staging, "docker-archive:archive".into(), true).or_else(|error| {
@@ -125,7 +126,7 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) -> Result<Vec<u8>> {
     Err(Error::local_file(format!("{program}: {}", message.trim().replace("\\\"", "\""))))
 }
 
-/// Returns this machine's architecture, as images name it.
+/// Returns the OCI name of this machine's architecture, such as `amd64`.
 pub fn host_architecture() -> &'static str {
     match std::env::consts::ARCH {
         "x86_64" => "amd64",

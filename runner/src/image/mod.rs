@@ -42,7 +42,7 @@ pub struct Image {
     pub(crate) variables: Vec<(String, String)>,
 }
 
-/// The image that a name refers to.
+/// An entry of `names.json`, which maps each image name to an installed image.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 struct Named {
     id: String,
@@ -163,7 +163,7 @@ impl Images {
             let finish = || {
                 fs::write(staged.join("config.json"), &source.config)?;
                 self.state.shift_owners(&staged)?;
-                // A power cut must not leave an image with empty files.
+                // Sync before renaming, so that a power cut can't leave an installed image with empty files.
                 rustix::fs::syncfs(File::open(&staged)?)?;
                 fs::rename(&staged, &path)
             };
@@ -212,7 +212,8 @@ impl Images {
         save().map_err(|error| Error::io(&path, error))
     }
 
-    /// Waits until no other thread or process changes the images.
+    /// Locks the images against changes by other threads and processes, and creates an empty staging folder. Blocks
+    /// until the lock is free.
     fn lock(&self) -> Result<Staging> {
         let folder = self.folder.join("staging");
         let lock = || -> io::Result<Staging> {

@@ -1,4 +1,4 @@
-//! The ways to name an image.
+//! Parses references to container images, which are either names or file paths.
 
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
@@ -14,7 +14,8 @@ static REFERENCE: LazyLock<Regex> = LazyLock::new(|| {
 });
 /// The maximum length of a name, in bytes.
 const MAX_NAME_BYTES: usize = 500;
-/// The extensions of image files. An argument with one of them is never sent to a registry.
+/// The extensions of image files. An argument such as `grader.tar` is always treated as a file, and is never looked up
+/// in a registry.
 const FILE_EXTENSIONS: [&str; 4] = ["tar", "gz", "tgz", "oci"];
 
 /// Where an image comes from.
@@ -27,7 +28,8 @@ pub enum ImageRef {
 }
 
 impl ImageRef {
-    /// Parses a name. Use this for text from other machines, which must not refer to local files.
+    /// Parses an image name, and never treats it as a file path. Use this for input from other machines, which must not
+    /// be able to refer to local files.
     pub fn name(text: &str) -> Result<Self> {
         if text.len() > MAX_NAME_BYTES || !REFERENCE.is_match(text).unwrap_or(false) {
             return Err(Error::usage(format!("`{text}` is not an image name, such as ghcr.io/cs101/grader:2026")));
@@ -67,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn accepts_only_references() {
+    fn malformed_image_names_are_rejected() {
         let pinned = format!("localhost:5000/a/b:1.0@sha256:{}", "0".repeat(64));
         for name in ["debian", "gradescope/autograder-base:ubuntu-22.04", &pinned] {
             assert!(ImageRef::name(name).is_ok(), "{name}");
@@ -79,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn split_keeps_port() {
+    fn registry_port_is_not_mistaken_for_tag() {
         assert_eq!(split("localhost:5000/a"), ("localhost:5000/a", None));
         assert_eq!(split("localhost:5000/a:1@sha256:0"), ("localhost:5000/a", Some("sha256:0")));
         assert!(is_loopback("localhost:5000/a") && !is_loopback("localhost.example.org/a"));

@@ -10,8 +10,8 @@ use serde_json::json;
 use super::Config;
 use super::connect::config_text;
 
-/// Joins the cluster and starts the runner. Calls `check_machine` first if the runner is to be started, so that a
-/// machine without a sandbox doesn't use up the token.
+/// Joins the cluster, and starts the runner if `install` asks for that. In that case, `check_machine` is called before
+/// joining, so that a machine that can't run sandboxes doesn't use up the join token.
 pub fn join(
     token: &str,
     install: &InstallArgs,
@@ -21,7 +21,7 @@ pub fn join(
     let token = lectern_setup::read_token(token).map_err(|error| Error::usage(error.to_string()))?;
     let config = install.path("/etc/lectern-runner/runner.toml");
     let join = Join { token, config, as_json, check_machine: install.starts_units().then_some(check_machine) };
-    // An error from the cluster keeps its reason and its exit code.
+    // Return errors from the cluster unchanged, so that they keep their reason and exit code.
     lectern_setup::install(install, &join).map_err(|error| {
         error.downcast::<Error>().map_or_else(|other| Error::local_file(other.to_string()), |own| *own)
     })
@@ -62,7 +62,8 @@ impl Join<'_> {
     }
 }
 
-/// Returns true if a configuration trusts the CA with this fingerprint. A restored cluster has a new CA.
+/// Returns true if `config` trusts the CA with this fingerprint. It may not, even for the same nodes, because a cluster
+/// gets a new CA when it is restored from a backup.
 fn trusts(config: &Config, fingerprint: Option<Fingerprint>) -> bool {
     let pinned = config.nodes.iter().find_map(|node| node.parse::<ClusterAddress>().ok()?.fingerprint);
     let from_file = || config.ca.as_ref().and_then(|path| Trust::from_file(path).ok());

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 /// expect `null`.
 const NO_DUE_DATE_MS: i64 = 4_102_444_800_000;
 
-/// Returns the file's content, or `None` if the lease has no metadata.
+/// Returns the content of `submission_metadata.json`, or `None` if the lease has no metadata.
 ///
 /// Students' code may read the file, so it has SIS ids and the output of hidden tests only if `with_private` is set.
 /// Scores are always included, because a library may calculate the grade from them.
@@ -27,7 +27,8 @@ pub fn to_gradescope(lease: &v1::CheckLease, with_private: bool) -> Option<Vec<u
     let dates = json!({"release_date": time(facts.opens_at_ms), "due_date": due, "late_due_date": late_due});
     let user = |it: &v1::CheckSubmitter| {
         let mut user = json!({"email": it.email, "id": it.number, "name": it.name, "assignment": dates});
-        // A library that needs the id should fail on a missing field, rather than grade with an empty one.
+        // If the SIS id is withheld, omit `sid` entirely. A grading library that needs the id then fails, instead of
+        // grading with an empty id.
         if with_private {
             user["sid"] = json!(it.sis_id);
         }
@@ -62,7 +63,8 @@ pub fn to_gradescope(lease: &v1::CheckLease, with_private: bool) -> Option<Vec<u
     Some(metadata.to_string().into_bytes())
 }
 
-/// Converts a report back to `results.json`. Tests that limit submissions return this as their own result.
+/// Converts an earlier attempt's report to Gradescope's `results.json` format. An autograder that limits the number of
+/// submissions returns this earlier result when the student is over the limit.
 fn results(report: &v1::CheckReport, with_private: bool) -> Value {
     let test = |test: &v1::TestResult| {
         let is_included = with_private || test.visibility() == v1::TestVisibility::Visible;
@@ -97,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn uses_gradescope_formats() {
+    fn dates_and_points_use_gradescope_formats() {
         let earlier = vec![v1::EarlierAttempt::default()];
         let facts = v1::CheckMetadata { submitted_at_ms: 1_500, points: 200_000, earlier, ..Default::default() };
         let lease =
@@ -110,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn private_fields_are_optional() {
+    fn sis_id_and_hidden_output_can_be_withheld() {
         let test = |output: &str, visibility: v1::TestVisibility| v1::TestResult {
             output: output.into(),
             visibility: visibility.into(),

@@ -1,4 +1,5 @@
-//! Prepares a leased checker on this machine. Every runner does that for itself, when it first needs the checker.
+//! Unpacks a checker's tests and builds their environment on this machine. Each runner does this for itself, the first
+//! time that it needs the checker.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +9,7 @@ use lectern_runner::{Bundle, Correction, Environment, ImageRef, Limits, Runner, 
 
 use super::worker::Verdict;
 
-/// The folders in a checker's samples.
+/// The folders in a checker's zip file of sample submissions.
 const SAMPLES: [&str; 2] = ["solution", "starter"];
 
 /// A checker's downloaded files.
@@ -17,7 +18,7 @@ pub struct TestFiles {
     pub bundle: PathBuf,
     /// The zip file with the solution and the starter code.
     pub samples: Option<PathBuf>,
-    /// If `bundle` is a scratch folder, this guard keeps it from being deleted.
+    /// Owns `bundle` if that is a scratch folder. The folder is deleted when this field is dropped.
     #[allow(dead_code, reason = "dropping it deletes the folder")]
     pub folder: Option<ScratchDir>,
 }
@@ -41,18 +42,19 @@ pub fn cache_key(checker: &v1::Checker) -> Vec<u8> {
         .into_bytes()
 }
 
-/// Builds a checker's environment. If there are `approved` files, only those get network access.
+/// Builds a checker's environment. If the tests were corrected after their approval, `approved` is the version that was
+/// approved, and only that version runs with network access.
 pub fn prepare(
     runner: &Runner,
     checker: &v1::Checker,
     tests: &TestFiles,
     approved: Option<&TestFiles>,
 ) -> Result<PreparedBundle, Verdict> {
-    // The worker's self-test decides whether this machine is at fault.
+    // Blame errors on the tests for now. The worker then runs a self-test to see if this machine is at fault instead.
     let failed = |error: Error| Verdict::TestsFailed(error.to_string());
     let settings = checker.settings.clone().unwrap_or_default();
     let (bundle, samples) = read(runner, checker, tests).map_err(failed)?;
-    // A pinned image needs no further approval, because only approved images are pinned.
+    // An image is only pinned to a digest after it was approved, so `pinned_image` needs no further approval.
     let image = if checker.pinned_image.is_empty() { &settings.image } else { &checker.pinned_image };
     if !settings.setup_approved && !settings.image.is_empty() && checker.pinned_image.is_empty() {
         return Err(Verdict::NeedsApproval("the tests name an image, and no administrator has approved it".into()));
@@ -67,8 +69,8 @@ pub fn prepare(
         }
         runner.environment(&bundle, &system).map_err(failed)?
     } else if let Some(approved) = approved {
-        // If the approved tests can't be prepared, ask for a new approval. The corrected tests may fix the error, but
-        // they get no network access until they are approved themselves.
+        // The instructor has changed the tests since their approval. If the old, approved version fails to build, ask
+        // for approval of the new version. The new one might build, but it gets no network access until it is approved.
         let unusable = |error: Error| match runner.self_test() {
             Ok(()) => Verdict::NeedsApproval(format!(
                 "the approved tests can't be prepared, so the corrected ones need an approval\n{error}"
@@ -101,7 +103,7 @@ fn read(runner: &Runner, checker: &v1::Checker, files: &TestFiles) -> Result<(Bu
     Ok((read(&files.bundle, runner.state())?, samples))
 }
 
-/// Returns true if the tests were set with release 0.2, which had no fixed totals.
+/// Returns true if the checker was created by release 0.2, which didn't store a fixed total score.
 fn is_legacy(checker: &v1::Checker) -> bool {
     match checker.total_source() {
         v1::TotalSource::Unspecified => true,
@@ -117,7 +119,7 @@ fn sample_folders(samples: &ScratchDir) -> Vec<PathBuf> {
 }
 
 impl PreparedBundle {
-    /// Runs the tests without a submission.
+    /// Tries the tests without any student's work, and returns the problems and notes for the instructor.
     pub fn trial(&self, runner: &Runner, limits: &Limits) -> Result<v1::Trial, Error> {
         let [solution, starter] = SAMPLES.map(|name| Some(self.samples.path().join(name)).filter(|it| it.is_dir()));
         let samples: (Option<&Path>, Option<&Path>) = (solution.as_deref(), starter.as_deref());
@@ -144,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn recognises_legacy_checkers() {
+    fn legacy_checker_is_recognised_by_its_total() {
         use v1::TotalSource::{Reports, Solution, Unspecified};
         for (source, total, expected) in
             [(Unspecified, 0, true), (Reports, 5, true), (Reports, 0, false), (Solution, 5, false)]

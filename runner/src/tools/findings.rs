@@ -8,7 +8,7 @@ use lectern_grading::points;
 use super::{DOWNLOAD_FAILED, MISSING, Tools, is_full};
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Work, truncate_middle};
 
-/// The maximum length of quoted output.
+/// The maximum length of the test output that is quoted in a problem's description.
 const MAX_OUTPUT_BYTES: usize = 1_000;
 
 /// The results of a checker's trial run.
@@ -16,9 +16,9 @@ const MAX_OUTPUT_BYTES: usize = 1_000;
 pub struct Findings {
     /// The problems that prevent correct grades, each with a suggested fix.
     pub problems: Vec<String>,
-    /// Other findings.
+    /// Warnings and information that don't prevent grading.
     pub notes: Vec<String>,
-    /// True if the tests need packages that a preparation would download.
+    /// True if the tests need packages that must first be downloaded and cached by `Runner::prepare`.
     pub needs_preparation: bool,
 }
 
@@ -40,7 +40,8 @@ impl Runner {
         let outcome = self.check(bundle, environment, &Work::of(sample.unwrap_or(empty.path())), limits)?;
         match &outcome {
             Outcome::Failed { reason, .. } if reason.starts_with(MISSING) || reason.starts_with(DOWNLOAD_FAILED) => {
-                // A missing program may be one that the tests install themselves.
+                // Preparing the environment with network access can fix a failed download. It can also fix a missing
+                // program, if the tests install packages themselves.
                 let is_preparable = !bundle.downloads().is_empty() && !environment.has_caches();
                 let installs = !bundle.needs.system_packages.is_empty() || !bundle.needs.python_packages.is_empty();
                 findings.needs_preparation = is_preparable && (installs || reason.starts_with(DOWNLOAD_FAILED));

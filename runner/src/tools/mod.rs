@@ -34,20 +34,22 @@ pub use findings::Findings;
 pub(crate) use needs::Needs;
 pub(crate) use trial::missed_download;
 
-/// The maximum duration of a trial run. A lease must be long enough for both the trial run and the longest check.
+/// The maximum duration of a trial run (a run of the tests on empty files). A runner's lease on a check must last long
+/// enough for a trial run plus the longest check.
 const TRIAL_TIMEOUT: Duration = Duration::from_mins(1);
 /// The maximum number of programs that are looked up.
 const MAX_PROGRAMS: usize = 500;
 /// The maximum size of the list of failed downloads.
 const MAX_LIST_BYTES: u64 = 1 << 20;
-/// The name prefix of the marker file that a stand-in creates in `/tmp`.
+/// The name prefix of marker files in `/tmp`. The stand-in script for a missing program creates one when it is started.
 const STARTED: &str = ".lectern-missing-";
 
 /// The prefix of the failure message for a missing program.
 const MISSING: &str = "The runner has no";
 /// The prefix of the failure message for a failed download.
 const DOWNLOAD_FAILED: &str = "A download failed";
-/// Explains why a result counts despite a network error.
+/// The note added to a report if a network error came from the student's own code. The result still counts in that
+/// case.
 const OWN_NETWORK_ERROR: &str = "A network error appears only when the submitted code runs. Programs have no network.";
 
 /// A script that prints each argument that isn't installed. An argument is a program name or `INTERPRETER MODULE`. `$0`
@@ -88,7 +90,8 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Remembers which steps found no problem in an environment. Problems aren't cached, since an operator may fix them.
+/// Remembers whether an environment has passed the program lookup and the trial run, so that they aren't repeated.
+/// Failures aren't cached, since an operator may fix their cause.
 #[derive(Debug, Default)]
 pub(crate) struct Verified {
     programs: AtomicBool,
@@ -105,7 +108,7 @@ pub(crate) struct Tools<'a> {
 }
 
 impl<'a> Tools<'a> {
-    /// Looks up the programs that a checker's scripts use.
+    /// Finds out which of the programs in the checker's scripts are missing from the environment.
     pub(crate) fn probe(runner: &'a Runner, bundle: &'a Bundle, environment: &'a Environment) -> Result<Self> {
         let mut tools = Self { runner, bundle, environment, missing: BTreeSet::new() };
         if !environment.verified.programs.load(Ordering::Relaxed) {
@@ -121,8 +124,8 @@ impl<'a> Tools<'a> {
         Ok(tools)
     }
 
-    /// Adds stand-ins to the workspace: one for each missing program, and one for the interpreter of each missing
-    /// module.
+    /// Adds stand-in scripts, which record whether the tests try to use a missing tool. There is one for each missing
+    /// program, and one for the interpreter of each missing Python module.
     pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {
         let mut pythons = BTreeSet::new();
         for name in self.missing.iter().filter(|name| !name.contains('/')) {

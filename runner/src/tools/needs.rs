@@ -15,7 +15,7 @@ use crate::safe_folder::Folder;
 
 /// The size of the largest script that is read.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
-/// The folders whose scripts aren't the checker's own.
+/// Folders that aren't scanned, because they contain third-party scripts.
 const SKIPPED_FOLDERS: [&str; 3] = [".git", "node_modules", "site-packages"];
 /// Words that can come before a command's name. They may be followed by options and numbers.
 const PREFIXES: [&str; 18] = [
@@ -25,7 +25,7 @@ const PREFIXES: [&str; 18] = [
 /// The options of pip and apt that take the next word as their value.
 const OPTIONS_WITH_VALUE: [&str; 9] =
     ["-r", "--requirement", "-c", "-e", "-f", "-t", "--target", "-o", "--trusted-host"];
-/// The paths that no submission can write to.
+/// The path prefixes of system folders, which never contain submitted files.
 const SYSTEM_PATHS: [&str; 5] = ["/usr/", "/bin", "/sbin", "/opt/", "/etc/"];
 /// The ways that a script can refer to the home folder.
 const HOME_PATHS: [&str; 3] = ["/root", "$HOME", "~"];
@@ -69,7 +69,8 @@ const KNOWN_TOOLS: &[&str] = &[
     "valgrind",
     "yarn",
 ];
-/// Python packages that tests use. Any other missing module may be one that students have to write.
+/// Well-known Python packages that tests use. Only these are reported as missing, since any other module may be one
+/// that students have to write.
 pub const PYTHON_PACKAGES: [&str; 21] = [
     "black",
     "check50",
@@ -103,18 +104,19 @@ static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
 /// A checker's system requirements, as found in its scripts.
 #[derive(Debug, Default)]
 pub struct Needs {
-    /// The programs, by name or by a path in the system.
+    /// The programs that the scripts start, such as `gcc` or `/usr/bin/gcc`.
     pub programs: BTreeSet<String>,
     /// The interpreters in the `#!` lines of the checker's scripts.
     pub interpreters: BTreeSet<String>,
-    /// The packages that run with `python -m`, with their interpreters.
+    /// The packages that the scripts run with `python -m`, as pairs such as `("python3", "pytest")`.
     pub modules: BTreeSet<(String, String)>,
     /// The commands that are allowed to be missing. These are shell functions, programs whose presence the checker
     /// tests first, and programs that have a fallback.
     pub optional: BTreeSet<String>,
     /// The folders that the checker adds to `PATH`.
     pub path: Vec<String>,
-    /// True if a submission can define commands, so a missing command may be the student's mistake.
+    /// True if a submission can define commands, for example because the tests `source` a student's script. A missing
+    /// command may then be the student's mistake.
     pub has_student_commands: bool,
     /// True if the scripts run a file named `setup.sh`.
     pub runs_setup_script: bool,
@@ -129,7 +131,8 @@ pub struct Needs {
 }
 
 impl Needs {
-    /// Scans the contract's commands, the bundle scripts that those commands mention, and the bundle's Python files.
+    /// Finds a bundle's requirements. Scans the commands that start its tests, the scripts that those commands mention,
+    /// and all of its Python files.
     pub fn of(contract: &Contract, bundle: &Path) -> io::Result<Self> {
         let mut files = BTreeMap::new();
         let folder = Folder::open(bundle)?;
@@ -137,10 +140,11 @@ impl Needs {
         let Contract::Autolab(lab) = contract else {
             return Ok(Self::scan(contract.commands(), &files, matches!(contract, Contract::Classroom(_))));
         };
-        // Scan the makefile alone first. The lab often has a sample with the name of the file that students submit.
+        // Find the names of the files that students submit by scanning only the makefile. An Autolab bundle often has a
+        // sample with the same name, so a full scan would mistake the student's file for one of the bundle's.
         let makefile = files.get_key_value(lab.makefile).map(|(name, text)| (name.clone(), text.clone()));
         let submitted_files = Self::scan(contract.commands(), &makefile.into_iter().collect(), false).submitted_files;
-        // If the archive is missing or damaged, the makefile's own `tar` reports that.
+        // Ignore a missing or damaged archive here. The makefile's `tar` command reports it when the tests run.
         drop(folder.open_file(autolab::ARCHIVE).and_then(|archive| read_archived_scripts(archive, &mut files)));
         let mut needs = Self::scan(contract.commands(), &files, false);
         needs.submitted_files.extend(submitted_files);
@@ -215,7 +219,7 @@ struct Scan<'a> {
     is_overlaid: bool,
     /// The shell scripts that are still to be read.
     pending: Vec<String>,
-    /// The files that were queued.
+    /// The names of the files that were already queued, so that none is scanned twice.
     seen: BTreeSet<String>,
 }
 
@@ -397,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn finds_programs() {
+    fn programs_are_found_in_shell_commands() {
         for (command, expected) in [
             ("CC=gcc timeout 5s valgrind ./main; $RUN x", "valgrind"),
             ("if ! lectern-check student ruby a.rb; then /opt/lint a.rb; fi", "/opt/lint fi ruby"),
@@ -411,7 +415,7 @@ mod tests {
     }
 
     #[test]
-    fn finds_downloads() {
+    fn package_downloads_are_found_in_shell_commands() {
         let script = "sudo -H apt-get install -y jq; python3 -m pip install -r a.txt six==1; sh ./mvnw test; npm test";
         let needs = scan(script, &[]);
         assert_eq!(needs.downloads.len(), 3);
@@ -419,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn scans_scripts_that_commands_mention() {
+    fn scripts_mentioned_in_commands_are_also_scanned() {
         let files = [
             ("run_autograder", "#!/usr/bin/env zsh\n./compile.sh /autograder/submission/main.c; make"),
             ("compile.sh", "clang main.c"),

@@ -1,4 +1,5 @@
-//! Tests whether a failed download in a student's run was real, by repeating the run without the student's code.
+//! Checks whether a download really failed in a student's run, since the student's code could have printed the error
+//! itself. The check is a *replay*: a second run with the student's source files emptied.
 
 use std::path::Path;
 
@@ -11,9 +12,10 @@ use crate::safe_folder::Folder;
 use crate::state::remove;
 use crate::{Limits, Outcome, Work, process};
 
-/// Programs whose downloads a replay can miss, because they may only happen once the student's code works.
+/// Programs that may download only after the student's code has built or run. Repeating the run without that code can't
+/// show whether their downloads work.
 const LATE_DOWNLOADERS: [&str; 4] = ["mvn", "gradle", "curl", "wget"];
-/// Parts of the paths of files that may list packages.
+/// A file whose path contains one of these strings is treated as a manifest: a file that may list packages to install.
 const MANIFESTS: [&str; 11] = [
     ".txt",
     "requirements",
@@ -29,20 +31,21 @@ const MANIFESTS: [&str; 11] = [
 ];
 /// The options with which a requirements file includes another file.
 const INCLUDE_OPTIONS: [&str; 4] = ["-r", "-c", "--requirement", "--constraint"];
-/// The size of the largest manifest that is searched for those options, in bytes.
+/// The size of the largest manifest that is searched for `INCLUDE_OPTIONS`, in bytes.
 const MAX_MANIFEST_BYTES: u64 = 1 << 20;
-/// Runs each argument as a command, in the folders where tests usually do.
+/// A script that runs each argument as a command, once in the submission's folder and once in the tests' folder.
 const RUN_COMMANDS: &str = r#"set -f
 for folder in /autograder/submission /autograder/source; do
     cd "$folder" && for command; do $command; done
 done"#;
 
 impl Tools<'_> {
-    /// Returns true if all downloads succeed with the package lists of `submission`. Returns false if in doubt.
+    /// Runs the tests with only the submission's manifests, such as `requirements.txt`, and its other files emptied.
+    /// Returns true if all downloads succeed, and false if in doubt.
     pub(super) fn downloads_succeed(&self, submission: &Path, limits: &Limits) -> Result<bool> {
         let (state, needs) = (self.runner.state(), &self.bundle.needs);
         let is_late = |command: &String| LATE_DOWNLOADERS.iter().any(|name| command.contains(name));
-        // A variable or a pattern can stand for any file.
+        // In a command such as `pip install -r $LIST`, we can't tell which file lists the packages.
         let has_unknown_arguments = needs.downloads.iter().any(|command| command.contains(['$', '*']));
         if has_unknown_arguments || needs.downloads.iter().chain(&needs.programs).any(is_late) {
             return Ok(false);
@@ -59,7 +62,8 @@ impl Tools<'_> {
         if was_stopped || missed_download(&outcome).is_some() {
             return Ok(false);
         }
-        // With empty files, the tests may have stopped before some of their downloads.
+        // Also run the download commands directly. With empty source files, the tests may have stopped before reaching
+        // them.
         let mut command = process::shell(RUN_COMMANDS);
         command.push("replay".into());
         command.extend(needs.downloads.iter().map(Into::into));
@@ -68,9 +72,9 @@ impl Tools<'_> {
         Ok(ended.limit_reached.is_none() && !trial::has_network_error(&ended.output.text()))
     }
 
-    /// Empties the files below `folder`, which is relative to `top`, unless they list packages.
+    /// Empties all files under `top/folder`, except for manifests such as `requirements.txt`.
     ///
-    /// Returns false if a list includes another file, whose packages may now be lost.
+    /// Returns false if a manifest is a symlink or includes another file, since the file it refers to may now be empty.
     fn empty_all_but_manifests(&self, top: &Path, folder: &Path) -> Result<bool> {
         let io_error = |error| Error::io(folder, error);
         let open = Folder::open(&top.join(folder)).map_err(io_error)?;

@@ -64,12 +64,12 @@ impl Scanner<'_> {
                     words.insert(0, "function".into());
                     self.push(&mut words, false);
                 }
-                // Arithmetic or an array.
+                // Skip arithmetic such as `((n + 1))`, and arrays such as `list=(a b)`.
                 '(' if self.chars.peek() == Some(&'(') || words.last().is_some_and(|word| word.ends_with('=')) => {
                     self.skip_parentheses();
                 }
                 '(' => self.scan_until(Some(')')),
-                // A pattern of `case`.
+                // An unmatched `)` ends a `case` pattern, so the words before it aren't a command.
                 ')' => words.clear(),
                 ';' | '&' | '|' => {
                     let has_fallback = next == '|' && self.consume('|');
@@ -137,7 +137,7 @@ impl Scanner<'_> {
         }
     }
 
-    /// Skips to the end of a parenthesis that is already open.
+    /// Skips past the `)` that matches an already consumed `(`.
     fn skip_parentheses(&mut self) {
         let mut open = 1_usize;
         while open > 0 {
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn splits_commands() {
+    fn script_is_split_into_simple_commands() {
         for (script, expected) in [
             ("a 1 && b | c; d\r\ne \\\n 2", "a,1 b c d e,2"),
             ("a 'x; y' \"z | $v\" # b; c", "a,x; y,z | $v"),

@@ -116,8 +116,8 @@ pub fn missed_download(outcome: &Outcome) -> Option<String> {
         .map(|line| truncate_middle(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "))
 }
 
-/// Returns the first problem of a trial run. `failed_downloads` is the text that the wrappers wrote.
-/// `missing` lists the programs that the checker uses but the environment lacks.
+/// Returns the first problem that a trial run revealed. `failed_downloads` lists the download commands that failed, one
+/// per line. `missing` lists the programs that the checker uses but the environment lacks.
 pub fn problem(
     outcome: &Outcome,
     failed_downloads: &str,
@@ -152,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn classifies_errors() {
+    fn output_reveals_missing_tools_and_failed_downloads() {
         let missing = |name: &str| Some(Problem::Missing(name.into()));
         let paths = BTreeSet::from(["/usr/bin/python".to_owned()]);
         for (output, expected) in [
@@ -162,7 +162,7 @@ mod tests {
             ("make[1]: g++: No such file or directory", missing("g++")),
             ("ModuleNotFoundError: No module named 'numpy'", missing("numpy")),
             ("npm ERR! code EAI_AGAIN", Some(Problem::Download("npm ERR! code EAI_AGAIN".into()))),
-            // These errors are caused by the empty submission.
+            // These errors are caused by the empty submission, so they aren't problems with the checker.
             ("/usr/bin/python3: can't open file 'a.py': No such file or directory", None),
             ("/bin/sh: 1: ./hello: not found", None),
             ("ModuleNotFoundError: No module named 'calculator'", None),

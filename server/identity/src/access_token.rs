@@ -1,4 +1,4 @@
-//! Obtains OAuth access tokens for the node itself. Microsoft 365 and Gmail need one to accept mail (XOAUTH2).
+//! Obtains the OAuth access tokens that the server needs to send mail through Microsoft 365 or Gmail (XOAUTH2).
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! Tests the parts of Active Directory that `slapd` lacks, against a mock that answers as Microsoft documents it.
+//! Tests Active Directory features that can't be tested with `slapd`. Uses a mock based on Microsoft's documentation.
 
 use std::io::{self, Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
@@ -40,8 +40,8 @@ fn read_message(stream: &mut TcpStream) -> io::Result<Vec<u8>> {
     Ok(message)
 }
 
-/// Answers one connection. Ines is only an indirect member of the faculty. A password such as `data 532` makes the bind
-/// fail with that code.
+/// Serves one LDAP connection as a mock Active Directory. The user Ines belongs to the `FACULTY` group only through a
+/// nested group. A password such as `data 532` makes the bind fail with that Windows error code.
 fn serve(mut stream: TcpStream) -> io::Result<()> {
     loop {
         let message = read_message(&mut stream)?;
@@ -76,12 +76,12 @@ async fn sign_in(password: &str) -> Result<Claims, ProviderError> {
 }
 
 #[tokio::test]
-async fn follows_nested_groups() {
+async fn membership_through_nested_group_is_found() {
     assert_eq!(sign_in("right").await.unwrap().groups, [FACULTY]);
 }
 
 #[tokio::test]
-async fn explains_rejected_bind() {
+async fn rejected_sign_in_includes_the_reason() {
     for password in ["data 532", "data 773"] {
         assert!(matches!(sign_in(password).await, Err(ProviderError::PasswordExpired(_))), "{password}");
     }

@@ -1,4 +1,5 @@
-//! Tests how real OAuth providers differ from the standard, against mocks that answer as their documentation says.
+//! Tests that Lectern copes with OAuth providers that deviate from the standard. Uses mocks based on each provider's
+//! documentation.
 
 use std::collections::HashMap;
 use std::fs;
@@ -24,7 +25,7 @@ struct Request {
     form: HashMap<String, String>,
 }
 
-/// A provider on loopback. It has a discovery document and a key, and signs in every user as `zoe`.
+/// A mock OAuth provider on loopback. It serves a discovery document and a signing key, and signs everyone in as `zoe`.
 struct Mock {
     issuer: String,
     requests: Arc<Mutex<Vec<Request>>>,
@@ -66,7 +67,7 @@ impl Mock {
         provider.finish(&started.pending, "", &key, 0).await
     }
 
-    /// Returns a form field of the latest request that had it.
+    /// Returns the most recent value that the mock received for the form field `name`.
     fn field(&self, name: &str) -> String {
         self.requests.lock().unwrap().iter().rev().find_map(|request| request.form.get(name).cloned()).unwrap()
     }
@@ -117,7 +118,7 @@ fn is_signed_in(result: &Result<FinishOutcome, FinishError>) -> bool {
 }
 
 #[tokio::test]
-async fn okta_gets_one_set_of_credentials() {
+async fn okta_is_not_sent_duplicate_client_credentials() {
     let okta = Mock::start(|request| {
         let is_doubled = request.has_authorization && request.form.contains_key("client_id");
         is_doubled.then(|| error("invalid_request", "Cannot supply multiple client credentials."))
@@ -128,7 +129,7 @@ async fn okta_gets_one_set_of_credentials() {
 }
 
 #[tokio::test]
-async fn keycloak_gets_pkce_for_device_code() {
+async fn device_code_request_includes_pkce_for_keycloak() {
     let keycloak = Mock::start(|request| {
         let lacks_pkce = request.path == "/device" && !request.form.contains_key("code_challenge_method");
         lacks_pkce.then(|| error("invalid_request", "Missing parameter: code_challenge_method"))
@@ -149,7 +150,7 @@ async fn entra_application_key_is_discovered() {
 }
 
 #[tokio::test]
-async fn refusal_keeps_provider_reason() {
+async fn refused_sign_in_includes_reason_from_provider() {
     let entra = Mock::start(|request| {
         let description = "AADSTS53003: Access has been blocked by Conditional Access policies.\r\nTrace ID: 1";
         (request.path == "/token").then(|| error("invalid_grant", description))
@@ -159,7 +160,7 @@ async fn refusal_keeps_provider_reason() {
 }
 
 #[tokio::test]
-async fn invalid_client_ends_sign_in() {
+async fn invalid_client_error_aborts_sign_in() {
     let entra = Mock::start(|request| (request.path == "/token").then(|| error("invalid_client", "AADSTS7000218")));
     let result = entra.sign_in("").await;
     assert!(matches!(&result, Err(FinishError::ClientRejected(why)) if why.contains("AADSTS7000218")), "{result:?}");

@@ -18,7 +18,7 @@ pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {
 }
 
 impl Class {
-    /// Changes the grading policy, and returns the stored one.
+    /// Applies `change` to the course's grading policy, and returns the policy as the server stored it.
     pub(crate) fn change_policy(
         &mut self,
         change: impl FnOnce(&mut v1::GradingPolicy),

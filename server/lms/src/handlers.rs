@@ -4,14 +4,14 @@
 //! `UpdateAnnouncement`, and the server calls `list_announcements` for the method `ListAnnouncements`. A new file in
 //! `requests/` needs an entry below. A new function in a listed file does not.
 
-// The glob re-exports also include helper functions, whose names may clash. If a handler's name clashes, that is still
-// a compile error.
+// The glob re-exports also pick up helper functions, some of which have the same name. Allowing that is safe: an
+// ambiguous handler name still fails to compile where the handler is called.
 #![allow(ambiguous_glob_reexports)]
-// Some modules only have command handlers, which are private to this crate.
+// Some modules contain only `pub(crate)` command handlers, so the compiler reports their `pub use` as unused.
 #![allow(unused_imports)]
 
 pub(crate) use crate::clock::{advance, raise_feature_level};
-// Import this handler explicitly, because other modules have helpers with the same name.
+// `mark_read` is imported by name below, because other modules have helper functions with the same name.
 #[doc(no_inline)]
 pub use crate::requests::activity::*;
 #[doc(no_inline)]

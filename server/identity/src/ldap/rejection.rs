@@ -1,4 +1,5 @@
-//! Finds out why a directory rejected a password. All reasons share the result code "invalid credentials".
+//! Finds out why an LDAP server rejected a password. The result code doesn't say: it is "invalid credentials" for a
+//! wrong password, an expired password and a locked account alike.
 
 use ldap3::LdapResult;
 use ldap3::controls::RawControl;
@@ -21,7 +22,7 @@ pub(super) fn password_policy_request() -> RawControl {
 pub(super) fn to_error(result: &LdapResult, operation: &str) -> ProviderError {
     let reason = policy_reason(result).or_else(|| active_directory_reason(&result.text));
     let answer = format_result(result);
-    // The username isn't logged, because people sometimes type their password there.
+    // The username isn't logged, because people sometimes type their password into the username field.
     tracing::info!(reason = reason.unwrap_or("wrong username or password"), answer, "the directory refused a sign-in");
     match reason {
         Some(EXPIRED) => ProviderError::PasswordExpired(answer),

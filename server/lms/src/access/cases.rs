@@ -1,11 +1,10 @@
-//! Access to similarity cases.
+//! Decides who may read a similarity case, in which staff discuss two students' suspiciously similar work.
 //!
 //! A case is a private thread that a staff member opened about two students. Only staff who can see both students can
 //! read the case. This rule also applies to the case's author, and uses the current enrolments.
 //!
-//! The students' names are parsed from the title, because release 0.2.0 stores the names nowhere else and programs of
-//! that release still create cases. If a name can't be resolved, only staff without a section limit can see that
-//! student.
+//! The students' names are parsed from the thread's title. Release 0.2.0 stores them nowhere else, and its clients can
+//! still create cases. If a name matches no student, staff who are limited to some sections can't read the case.
 
 use lectern_proto::CASE_TITLE_PREFIX;
 use lectern_proto::internal::v1::ThreadRecord;
@@ -15,7 +14,7 @@ use crate::access::{enrollment, sections};
 use crate::store::keys::key2;
 use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 
-/// A student named in a case's title.
+/// A student named in the title of a similarity case.
 struct Subject<'a> {
     /// A username, an anonymous number, or a placeholder such as `student-3`.
     name: &'a str,
@@ -31,12 +30,13 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Returns true if a thread looks like a case. The thread is only a real case if a staff member opened it.
+/// Returns true if a thread is private and has the title of a similarity case. This doesn't check that a staff member
+/// opened it, which a real case also requires.
 pub(crate) fn looks_like_case(thread: &ThreadRecord) -> bool {
     subjects(thread).is_some()
 }
 
-/// Returns whether a user may read a case, or None if the thread isn't a case.
+/// Returns whether a user may read a similarity case, or `None` if the thread isn't one.
 pub(crate) fn may_read(
     store: &dyn Store,
     thread: &ThreadRecord,
@@ -64,7 +64,8 @@ fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subje
     let (course, assignment) = subject.elsewhere.unwrap_or((thread.course_id.as_str(), thread.assignment_id.as_str()));
     let course = lookup::course(store, course)?
         .filter(|course| course.state() != CourseState::Deleted && course.created_at_ms <= thread.created_at_ms);
-    // If the work's course has been deleted, check the enrolments in the case's own course instead.
+    // If the student's work comes from a course that has been deleted, check the enrolments in the thread's course
+    // instead.
     let course_id = course.as_ref().map_or(&thread.course_id, |course| &course.course_id);
     let reader = enrollment::find(store, course_id, user_id)?.filter(|reader| {
         enrollment::grants_access(reader) && matches!(reader.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)

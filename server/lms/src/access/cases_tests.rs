@@ -8,7 +8,7 @@ use crate::requests::{home, notifications, threads};
 
 use super::*;
 
-/// Ada is in section A and Bob in section B. Tom is limited to section A.
+/// Returns a class with Ada in section A and Bob in section B. The TA, Tom, can only see section A.
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.anonymous_grading = true);
@@ -106,7 +106,7 @@ fn existing_case_is_restricted_after_upgrade() {
 }
 
 #[test]
-fn resolves_anonymous_numbers_in_title() {
+fn case_title_can_name_students_by_anonymous_number() {
     let mut class = class();
     let assignment = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
     let [ada, bob] = ["ada", "bob"].map(|user| {
@@ -121,7 +121,7 @@ fn resolves_anonymous_numbers_in_title() {
 }
 
 #[test]
-fn reading_a_case_requires_access_to_student_in_other_course() {
+fn cross_course_case_requires_access_to_both_courses() {
     let mut class = class();
     let case = open(&mut class, "root", "ada and student-1 (hist1/hw1)");
     assert!(!reads(&class, "tom", case));
@@ -152,7 +152,7 @@ fn thread_opened_by_student_is_not_a_case() {
 }
 
 #[test]
-fn export_omits_unreadable_case() {
+fn data_export_omits_case_after_author_loses_access() {
     let mut class = class();
     class.move_to("bob", "A");
     open(&mut class, "tom", "ada and bob");

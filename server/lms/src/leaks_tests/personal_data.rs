@@ -31,16 +31,17 @@ enum Fate {
     Kept,
 }
 
-/// How `own-data` covers a table.
+/// Whether and how a table's data appears in a user's `own-data` export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Export {
-    /// `own_records` reads the table.
+    /// The table's rows are exported directly, by the `own_records` module.
     Listed,
     /// The data is exported with the record that refers to it, or by a separate query.
     Separately,
     /// The table is an index, or is calculated from other tables.
     Derived,
-    /// The data is secret or for the staff only. docs/data-protection.md must say so.
+    /// The data isn't exported, because it is secret or for staff only. `docs/data-protection.md` must list this
+    /// omission.
     Withheld,
     /// The data is not about a student.
     Unneeded,
@@ -49,7 +50,7 @@ enum Export {
 /// Each entry has four parts: the fate of the rows when a person and their work are erased, the fate of the rows when
 /// the course is deleted, the kind of export, and the tables that the entry covers.
 const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
-    // Work.
+    // Students' work and activity.
     (Deleted, Deleted, Listed, &[Submissions, Pledges, DraftRevisions, QuizAttempts, ExtensionRequests, Threads]),
     (Deleted, Deleted, Listed, &[Learners, Skills, Practice, ItemsSeen, MaterialsOpened, Counted]),
     (Deleted, Deleted, Listed, &[ThreadReads, AnnouncementReads, NotificationReads, MailSent]),
@@ -78,7 +79,7 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Listed, &[Users, Enrollments, Usage, TeamSets]),
     (Kept, Kept, Derived, &[UsersByName, EnrollmentsByUser, MailMarks]),
     (Kept, Kept, Withheld, &[Audit]),
-    // Deletions redact the responses stored in idempotency records.
+    // Idempotency records store responses for retries. Erasing a person or deleting a course redacts those responses.
     (Deleted, Kept, Derived, &[Idempotency]),
     (Kept, Kept, Derived, &[IdempotencyByTime, Schedule]),
     // The structure of courses.
@@ -87,9 +88,9 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
     (Kept, Kept, Unneeded, &[AssignmentCounts, AssignmentGroups, GradingPolicies, Rubrics, TeamAssignments]),
     (Kept, Kept, Unneeded, &[Items, ItemVersions, ItemBeliefs, PracticeItems, Quizzes, Checkers, CheckerVersions]),
     (Kept, Kept, Unneeded, &[JoinCodes, JoinCodesByHash, Terms, TermsByName]),
-    // A recalculation deletes its own row.
+    // These rows need no cleanup, because each is deleted when its grade recalculation finishes.
     (Kept, Kept, Unneeded, &[Recalculations]),
-    // The installation.
+    // Cluster-wide settings and state.
     (Kept, Kept, Unneeded, &[Cluster, Outages, ReceiptKeys, Tutors, OutcomeRounds, CheckRunners, Retention]),
     (Kept, Kept, Unneeded, &[Mailing, Gates, DiskPurge]),
 ];
@@ -145,7 +146,7 @@ fn save_draft(class: &mut Class, who: &str, assignment: &str, text: &str) {
     class.world.run::<v1::SaveDraftResponse>(who, Body::SaveDraft(request)).unwrap();
 }
 
-/// Returns all of a person's records, and the number of pages.
+/// Exports a user's own data. Returns all records, and the number of pages that they took.
 fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
     let (mut records, mut request) = (Vec::new(), v1::ListOwnRecordsRequest::default());
     for pages in 1.. {
@@ -159,7 +160,8 @@ fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
     unreachable!()
 }
 
-/// Ada submits alone, then joins bob's team and submits for it.
+/// Returns a class at the given feature level, in which Ada first submitted alone, and then submitted again in a team
+/// with Bob.
 fn class_with_late_team(level: u32) -> Class {
     let mut class = Class::new();
     class.world.set_feature_level(level);
@@ -181,7 +183,7 @@ fn class_with_late_team(level: u32) -> Class {
 }
 
 #[test]
-fn every_table_has_a_policy() {
+fn every_table_has_a_personal_data_policy() {
     for table in ALL_TABLES {
         let lines = POLICY.iter().filter(|line| line.3.contains(table)).count();
         assert_eq!(
@@ -192,14 +194,14 @@ fn every_table_has_a_policy() {
 }
 
 #[test]
-fn listed_tables_are_read_by_export() {
+fn data_export_reads_exactly_the_tables_marked_listed() {
     use own_records::{BY_ASSIGNMENT_AND_PERSON, BY_COURSE, BY_COURSE_AND_PERSON, BY_PERSON};
     let read = [BY_PERSON, BY_COURSE_AND_PERSON, BY_COURSE, BY_ASSIGNMENT_AND_PERSON, &[Threads, ThreadMessages]];
     assert_eq!(BTreeSet::from_iter(read.concat()), tables(|_, _, export| export == Listed));
 }
 
 #[test]
-fn erasure_follows_the_policy() {
+fn erasure_removes_user_from_tables_marked_deleted() {
     let mut class = Scene::new().class;
     assert!(work_of_bob().iter().all(|text| !tables_with(&class, text).is_empty()));
     erase(&mut class, "bob", true);
@@ -211,7 +213,7 @@ fn erasure_follows_the_policy() {
 }
 
 #[test]
-fn course_deletion_follows_the_policy() {
+fn course_deletion_empties_tables_marked_deleted() {
     let mut class = Scene::new().class;
     class.team_up();
     class.submit_as_team("lab");
@@ -222,7 +224,7 @@ fn course_deletion_follows_the_policy() {
     assert_gone(&class, &work_of_bob());
     assert_gone(&class, &["words-of-an-announcement", "feedback-that-is-hidden"]);
     let mut left = tables(|_, deletion, _| deletion == Deleted);
-    // The other course keeps its slug.
+    // Expect one row to remain in `CoursesBySlug`, for the fixture's second course.
     left.retain(|table| class.world.store.len(*table) > usize::from(*table == CoursesBySlug));
     assert_eq!(left, BTreeSet::new());
 }
@@ -238,7 +240,7 @@ fn erasure_deletes_attempts_made_before_joining_team() {
 }
 
 #[test]
-fn erasure_deletes_draft_of_solo_team() {
+fn erasing_only_team_member_deletes_team_draft() {
     let mut class = class_with_late_team(levels::NEWEST);
     let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
     let team =
@@ -291,7 +293,7 @@ fn deleting_course_without_submissions_deletes_threads() {
 }
 
 #[test]
-fn erasure_redacts_recorded_responses() {
+fn erasure_redacts_responses_stored_for_retries() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let rename = v1::UpdateUserRequest { user: "bob".into(), name: Some("Robert Roe".into()), ..Default::default() };
@@ -321,7 +323,7 @@ fn disk_purge_is_requested_an_hour_after_erasure() {
 }
 
 #[test]
-fn forced_purge_waits_for_deletions() {
+fn manual_disk_purge_waits_for_pending_deletions() {
     let mut class = Scene::new().class;
     set_state(&mut class, CourseState::Completed, false);
     set_state(&mut class, CourseState::Deleted, true);
@@ -334,7 +336,7 @@ fn forced_purge_waits_for_deletions() {
     assert_eq!(class.world.store.len(Chunks), 0);
 }
 
-/// Bob has left the course, and the course is no longer published.
+/// Bob can still export his data after he has left the course and the course has been unpublished.
 #[test]
 fn hidden_courses_are_included_in_export() {
     let mut scene = Scene::new();
@@ -403,7 +405,7 @@ fn export_splits_long_texts_into_pages() {
 /// Deleting course `hist1` must not redact another course's idempotency record just because it mentions `hist1.txt`.
 /// This could happen because records from before the upgrade have no course id.
 #[test]
-fn upgrade_keeps_recorded_responses_of_other_courses() {
+fn upgrade_keeps_idempotency_records_of_undeleted_courses() {
     let mut class = Class::new();
     class.world.set_feature_level(levels::COMPLETE_DELETION - 1);
     class.world.enroll(&class.other_course_id, &class.ada, v1::EnrollmentType::Student);
@@ -424,7 +426,7 @@ fn upgrade_keeps_recorded_responses_of_other_courses() {
 }
 
 #[test]
-fn recorded_submit_response_is_kept_when_teammate_is_erased() {
+fn retried_submission_succeeds_after_teammate_is_erased() {
     let mut class = class_with_late_team(levels::NEWEST);
     class.world.run_with_key("ada", "submit", submit_body("lab", "more", ""));
     assert!(tables_with(&class, "Name of bob").contains(&Idempotency));
@@ -436,10 +438,10 @@ fn recorded_submit_response_is_kept_when_teammate_is_erased() {
 }
 
 #[test]
-fn several_erasures_are_handled_by_one_scan() {
+fn several_erasures_share_one_scan_of_idempotency_records() {
     let mut class = Class::new();
     class.world.run_with_key("ada", "key", ask("title-of-ada"));
-    // These keys sort after ada's, and take three steps to scan.
+    // Add enough idempotency records that scanning them takes three batches. Their keys sort after Ada's.
     let caller_id = class.world.id();
     let record = IdempotencyRecord { at_ms: class.world.now_ms, ..IdempotencyRecord::default() };
     for number in 0..2_500 {
@@ -450,7 +452,7 @@ fn several_erasures_are_handled_by_one_scan() {
     let schedule = class.world.store.prefix(Schedule, &[], None, Order::Ascending, usize::MAX).unwrap();
     assert_eq!(schedule.iter().filter(|(key, _)| contains(key, "answers")).count(), 1);
 
-    // Run one step, so that the scan is already past ada's key when she is erased.
+    // Run one batch of the scan, so that it has already passed Ada's record when she is erased.
     class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
     erase(&mut class, "ada", false);

@@ -1,4 +1,5 @@
-//! Prerequisites: conditions on a student's posted grades that admit the student to an assignment.
+//! Checks assignment prerequisites. A prerequisite is a condition on a student's posted grades. A student who meets it
+//! is *admitted*, and may submit the assignment.
 
 use lectern_grading::results::Prerequisite;
 use lectern_proto::internal::v1::AssignmentRecord;
@@ -15,7 +16,7 @@ pub(crate) fn prerequisite(assignment: &AssignmentRecord) -> &str {
     assignment.settings.as_ref().map_or("", |settings| &settings.prerequisite)
 }
 
-/// Decides who is admitted to one assignment.
+/// Checks students against one assignment's prerequisite.
 pub(crate) struct Admissions<'a> {
     assignment: &'a AssignmentRecord,
     ledger: Ledger,
@@ -23,7 +24,7 @@ pub(crate) struct Admissions<'a> {
 }
 
 impl<'a> Admissions<'a> {
-    /// Compiles an assignment's prerequisite. Returns `None`, without reading anything, if it has none.
+    /// Compiles an assignment's prerequisite. If there is no prerequisite, returns `None` without reading the store.
     pub(crate) fn open(store: &dyn Store, assignment: &'a AssignmentRecord) -> Result<Option<Self>> {
         if prerequisite(assignment).is_empty() {
             return Ok(None);
@@ -41,12 +42,13 @@ impl<'a> Admissions<'a> {
     }
 }
 
-/// Returns a student's admission to an assignment, or `None` if the assignment has no prerequisite.
+/// Checks a student against an assignment's prerequisite. Returns `None` if the assignment has no prerequisite.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<Admission>> {
     Admissions::open(store, assignment)?.map(|mut admissions| admissions.of(store, user_id)).transpose()
 }
 
-/// Refuses unless the student may submit the assignment. In a team, only the student who submits is checked.
+/// Refuses unless the student meets the assignment's prerequisite, or staff have waived it. In a team, only the student
+/// who submits is checked.
 pub(crate) fn require(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
     let Some(admission) = of(store, assignment, user_id)?.filter(|admission| !admission.admitted) else {
         return Ok(());

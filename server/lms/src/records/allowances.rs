@@ -16,7 +16,8 @@ use crate::records::{assignment, dates, group};
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
-/// Reads the units that staff added for a student, and the student's payments for extensions.
+/// Reads a student's allowance record: the extra units (such as late days) that staff granted, and the units spent on
+/// extensions.
 pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<StudentAllowancesRecord> {
     Ok(store.record(tables::StudentAllowances, &key2(course_id, user_id))?.unwrap_or_default())
 }
@@ -28,12 +29,12 @@ pub(crate) fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec
     Ok(rows.into_iter().map(|(_, assignment)| assignment).filter(|assignment| !assignment.deleted).collect())
 }
 
-/// A course's allowances and the assignments that spend them.
+/// A course's allowances (budgets such as late days), and the assignments that students can spend them on.
 pub(crate) struct Book {
     course_id: String,
     /// Each allowance's name, and the number of units that every student gets. Late days come first.
     sizes: Vec<(String, u32)>,
-    /// The allowance that pays for lateness, by assignment number. Assignments that aren't listed spend late days.
+    /// Maps an assignment's number to the allowance that its late submissions are charged to. The default is late days.
     late_allowances: BTreeMap<u32, String>,
     retakes: Vec<AssignmentRecord>,
 }
@@ -44,7 +45,8 @@ impl Book {
         let sizes = [(LATE_DAYS.into(), policy.late_days)].into_iter().chain(named).collect();
         let mut book =
             Self { course_id: course_id.into(), sizes, late_allowances: BTreeMap::new(), retakes: Vec::new() };
-        // Retakes can't spend late days, so a course without other allowances doesn't have to read its assignments.
+        // If late days are the only allowance, skip reading the assignments. There can be no retakes, because a retake
+        // must be charged to some other allowance.
         if policy.allowances.is_empty() {
             return Ok(book);
         }
@@ -61,7 +63,8 @@ impl Book {
         Ok(book)
     }
 
-    /// Returns the units that a student's late work can spend in the whole course, by allowance.
+    /// Returns how many units of each allowance a student has for all of their late work in the course, after
+    /// subtracting retakes and extensions.
     pub(crate) fn for_late_work(&self, store: &dyn Store, user_id: &str) -> StoreResult<BTreeMap<String, u32>> {
         Ok(self.account(store, user_id)?.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
     }
@@ -92,7 +95,8 @@ impl Book {
     }
 }
 
-/// Returns true if a student has begun a retake. A retake without submissions counts as begun once it is graded.
+/// Returns true if a student has begun a retake, and so must be charged for it. A retake that takes no submissions,
+/// such as a paper exam, counts as begun once it is graded.
 fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
     Ok(if cell.excused || audience::is_exempt(store, assignment, user_id)? {
         false
@@ -106,16 +110,16 @@ fn is_taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cel
 
 /// One student's allowances.
 pub(crate) struct Account {
-    /// The balances before late work is paid for.
+    /// The balance of each allowance after subtracting retakes and extensions, but not late work.
     balances: Vec<AllowanceBalance>,
-    /// The assignment number, allowance and units of each payment for late work.
+    /// The units spent on late work, as `(assignment number, allowance name, units)`.
     late: Vec<(u32, String, u32)>,
-    /// The numbers of the retakes that the student has paid for.
+    /// The assignment numbers of the retakes that the student has been charged for.
     taken: Vec<u32>,
 }
 
 impl Account {
-    /// Returns the allowances in which the student ever had units.
+    /// Returns the current balance of each allowance. Omits allowances in which the student was given no units.
     pub(crate) fn balances(&self) -> Vec<AllowanceBalance> {
         let current = |it: &AllowanceBalance| Some(AllowanceBalance { left: self.left(&it.name, None)?, ..it.clone() });
         self.balances.iter().filter_map(current).collect()
@@ -129,7 +133,7 @@ impl Account {
         Some(balance.left.saturating_sub(late.map(|(.., units)| units).sum()))
     }
 
-    /// Returns true if the student has paid for this retake.
+    /// Returns true if this retake has already been charged to the student's allowance.
     pub(crate) fn has_taken(&self, retake: &AssignmentRecord) -> bool {
         self.taken.contains(&retake.number)
     }

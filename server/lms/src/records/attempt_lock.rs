@@ -16,7 +16,7 @@ use crate::records::{dates, effective_attempt, extension, grade, team, team_date
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
-/// The reason why a student can't choose an attempt.
+/// The reason why a student can no longer choose which attempt counts for their grade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Lock {
     /// The assignment has closed for the student.
@@ -25,7 +25,7 @@ pub(crate) enum Lock {
     Posted,
 }
 
-/// Returns why a student can't choose an attempt, or None if they can.
+/// Returns why a student can no longer choose which attempt counts, or `None` if they still can.
 pub(crate) fn of(
     store: &dyn Store,
     course: &CourseRecord,
@@ -43,13 +43,14 @@ pub(crate) fn of(
     if assignment.overrides == 0 && lock_at_ms.is_none_or(|lock_at_ms| now_ms <= lock_at_ms) {
         return Ok(None);
     }
-    // A teammate's extension covers only the team's work, so joining a team doesn't reopen earlier work.
+    // Use the dates that apply to the attempt that counts now. A teammate's extension covers only the team's attempts,
+    // so joining a team doesn't unlock work that the student submitted before joining.
     let counted = effective_attempt::of(store, &assignment.assignment_id, user_id)?.submission.unwrap_or_default();
     let dates = team_dates::Dates::of(store, course, assignment, user_id)?;
     Ok(dates.for_submission(&counted.team_id).is_past_lock(now_ms).then_some(Lock::Closed))
 }
 
-/// Sets [`Counted::locked`] for a response.
+/// Fills in [`Counted::locked`], which tells the client that the student can no longer choose which attempt counts.
 pub(crate) fn mark(
     store: &dyn Store,
     course: &CourseRecord,
@@ -61,13 +62,14 @@ pub(crate) fn mark(
     Ok(Counted { locked: of(store, course, assignment, user_id, now_ms)?.is_some(), ..counted })
 }
 
-/// Returns true if every new attempt of the student is held, whatever its content.
+/// Returns true if any new attempt by the student would be held (stored without counting), because the checker could
+/// otherwise change a grade that staff have posted.
 pub(crate) fn holds_all(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
     let follows_checker = |grade: &GradeRecord| grade::is_by_checker(grade) || grade.by_rubric;
     Ok(assignment.checker && final_grades(store, assignment, user_id)?.iter().any(follows_checker))
 }
 
-/// Returns true if a `new` attempt must not replace the `counted` one.
+/// Returns true if the `new` attempt must be held: it is stored, but the `counted` attempt still counts for the grade.
 pub(crate) fn holds(
     store: &dyn Store,
     assignment: &AssignmentRecord,

@@ -105,7 +105,7 @@ fn staff_can_choose_attempt_after_posting() {
 }
 
 #[test]
-fn lock_does_not_apply_below_its_feature_level() {
+fn attempt_choice_stays_unlocked_at_feature_level_9() {
     let mut checked = two_attempts(graded());
     checked.class.world.set_feature_level(9);
     post(&mut checked.class, &[], false);
@@ -130,7 +130,7 @@ fn resubmitting_does_not_change_posted_checker_grade() {
 }
 
 #[test]
-fn due_date_must_move_later_to_end_hold() {
+fn resubmission_counts_only_after_due_date_is_postponed() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);
     let now_ms = checked.class.world.now_ms;
@@ -141,7 +141,7 @@ fn due_date_must_move_later_to_end_hold() {
 }
 
 #[test]
-fn shortening_an_extension_does_not_end_hold() {
+fn shortening_an_extension_does_not_make_resubmission_count() {
     let mut checked = two_attempts(graded());
     extend(&mut checked.class, "ada");
     post(&mut checked.class, &[], false);
@@ -151,7 +151,7 @@ fn shortening_an_extension_does_not_end_hold() {
 }
 
 #[test]
-fn hold_is_ended_only_by_newly_granted_extra_attempt() {
+fn extra_attempt_counts_only_if_granted_after_posting() {
     let mut checked = two_attempts(graded());
     checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 1, ..Default::default() });
     post(&mut checked.class, &[], false);
@@ -161,7 +161,7 @@ fn hold_is_ended_only_by_newly_granted_extra_attempt() {
 }
 
 #[test]
-fn detects_postponed_dates() {
+fn only_removed_or_later_future_deadline_is_postponement() {
     for (lock_before, lock_after, expected) in [
         (None, Some(30), false),
         (Some(30), Some(20), false),
@@ -184,10 +184,10 @@ fn better_result_does_not_change_posted_grade() {
     assert_eq!(resubmit(&mut checked, "010"), Some((10, 1)));
 }
 
-/// New work counts, since a grader decides its score. An attempt that resubmits earlier files under another name is
-/// held, because the student could otherwise choose which attempt counts.
+/// After the grade is posted, new work still counts, since a grader decides its score. But resubmitting an earlier
+/// attempt's files, even under other names, must not count. Otherwise the student could use that to choose an attempt.
 #[test]
-fn identical_files_are_held() {
+fn resubmitting_earlier_files_after_posting_does_not_count() {
     let CheckFixture { mut class, .. } = CheckFixture::without_checker();
     class.change_settings("hw1", |settings| settings.post_manually = true);
     let submit = |class: &mut Class, name: &str, content: &[u8]| {
@@ -217,7 +217,8 @@ fn posting_grade_of_one_member_locks_whole_team() {
     assert_eq!(["ada", "bob"].map(|who| counted(&class, who).attempt), [1, 1]);
 }
 
-/// If the results were visible, a student could read them before deciding whether to finish or withdraw the upload.
+/// Hidden test results stay hidden after the deadline while the student has an unfinished upload. Otherwise the student
+/// could read them before deciding whether to finish or withdraw the upload.
 #[test]
 fn results_stay_hidden_while_upload_is_open() {
     let mut checked = CheckFixture::new(graded());

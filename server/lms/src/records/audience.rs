@@ -38,7 +38,7 @@ pub(crate) fn depends_on_sections(assignment: &AssignmentRecord) -> bool {
     !section_ids(assignment).is_empty() || !assignment.excused_section_ids.is_empty()
 }
 
-/// Returns a student's status. `cell` is their gradebook cell for the assignment.
+/// Returns whether an assignment applies to a student. `cell` is the student's gradebook cell for the assignment.
 pub(crate) fn status(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -60,7 +60,8 @@ pub(crate) fn status(
     })
 }
 
-/// Like [`status`], but reads the student's records.
+/// Returns whether an assignment applies to a student. Unlike [`status`], this looks up the student's enrolment and
+/// gradebook cell itself.
 pub(crate) fn status_of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Status> {
     if !depends_on_sections(assignment) {
         return Ok(Status::Assigned);
@@ -75,7 +76,7 @@ pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id
     Ok(status_of(store, assignment, user_id)? != Status::NotAssigned)
 }
 
-/// Returns the members that the work is assigned to.
+/// Filters `members` down to the students that the assignment is assigned to.
 pub(crate) fn only_included(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -97,7 +98,8 @@ pub(crate) fn has_left(assignment: &AssignmentRecord, student: &EnrollmentRecord
     since.flat_map(|former| &former.section_ids).any(|id| section_ids(assignment).contains(id))
 }
 
-/// Returns true if the assignment doesn't count for the student because of their sections.
+/// Returns true if the assignment doesn't count for the student, because it is for other sections or the student's
+/// section is excused.
 pub(crate) fn is_exempt(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
     Ok(status_of(store, assignment, user_id)? != Status::Assigned)
 }
@@ -124,7 +126,8 @@ pub(crate) fn row(
     Ok(row)
 }
 
-/// Counts the students in an assignment's audience. Reads the course's students at most once.
+/// Counts the students that an assignment is assigned to. Caches the course's students, so that they are read only once
+/// for several assignments.
 #[derive(Default)]
 pub(crate) struct Headcount(Option<Vec<(EnrollmentRecord, Row)>>);
 
@@ -158,7 +161,8 @@ impl Headcount {
     }
 }
 
-/// Returns the sections that a student was in on the due date, or is in now if they haven't moved since.
+/// Returns the sections that a student was in on the due date. Returns their current sections if there is no due date,
+/// or if it hasn't passed yet.
 fn sections_when_due<'a>(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -179,7 +183,8 @@ fn sections_when_due<'a>(
     Ok(sections::ids(student).collect())
 }
 
-/// Returns true if the student has work, a grade or an extension. A score for missing work and an excuse don't count.
+/// Returns true if the student has an attempt, a grade or their own extension for the assignment. An automatic score
+/// for missing work doesn't count, and neither does being excused.
 fn is_involved(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str, cell: Cell) -> StoreResult<bool> {
     if cell.attempts > 0 || (cell.score.is_some() && !cell.missing) {
         return Ok(true);

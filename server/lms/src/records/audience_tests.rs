@@ -59,7 +59,7 @@ fn excuse(class: &mut Class, section: &str) -> Result<v1::SetOverrideResponse, S
     class.world.run("ines", Body::SetOverride(request))
 }
 
-/// Returns everything that a student's lists show, as text.
+/// Returns a student's assignments, grades, calendar, home screen, notifications and announcements as one string.
 fn lists(class: &Class, who: &str) -> String {
     let course = || "cs101".to_owned();
     let shown = class.world.query(who, |view| {
@@ -96,7 +96,7 @@ fn other_sections_do_not_see_assignment() {
 }
 
 #[test]
-fn staff_lists_count_only_the_audience() {
+fn only_assigned_students_are_counted_for_staff() {
     let (class, _) = class();
     assert_eq!(lab(&class, "ines").unwrap().counts.unwrap().students, 1);
     let request = v1::ListSubmissionsRequest { course: "cs101".into(), assignment: "lab".into(), ..Default::default() };
@@ -107,7 +107,7 @@ fn staff_lists_count_only_the_audience() {
 }
 
 #[test]
-fn assignment_affects_only_grades_of_its_audience() {
+fn assignment_does_not_affect_grades_in_other_sections() {
     let (mut class, id) = class();
     class.advance(2 * HOUR_MS);
     assert!(has_grade(&class, &id, &class.ada) && !has_grade(&class, &id, &class.bob));
@@ -117,7 +117,7 @@ fn assignment_affects_only_grades_of_its_audience() {
 }
 
 #[test]
-fn changing_audience_updates_missing_work_scores() {
+fn changing_assigned_sections_updates_missing_work_scores() {
     let (mut class, id) = class();
     class.advance(2 * HOUR_MS);
     assign(&mut class, "ines", &["B"]).unwrap();
@@ -125,7 +125,7 @@ fn changing_audience_updates_missing_work_scores() {
 }
 
 #[test]
-fn submitter_keeps_assignment_after_leaving_audience() {
+fn student_who_submitted_keeps_assignment_after_changing_section() {
     let (mut class, _) = class();
     class.submit("ada", "lab", "mine", "").unwrap();
     class.move_to("ada", "B");
@@ -136,7 +136,7 @@ fn submitter_keeps_assignment_after_leaving_audience() {
 }
 
 #[test]
-fn move_before_due_date_changes_audience() {
+fn changing_section_before_due_date_changes_assigned_work() {
     let (mut class, _) = class();
     class.move_to("ada", "B");
     class.move_to("bob", "A");
@@ -144,10 +144,10 @@ fn move_before_due_date_changes_audience() {
     assert!(lists(&class, "ada").contains("cancelled: true"));
 }
 
-/// Otherwise a student who leaves the section would lose their zero for missing work, and a student who joins it would
-/// get a zero for work that they never saw.
+/// Changing section after the due date must not change who has the assignment. Otherwise a student who leaves the
+/// section would lose their zero for missing work, and one who joins it would get a zero for work that they never saw.
 #[test]
-fn move_after_due_date_changes_nothing() {
+fn changing_section_after_due_date_keeps_assigned_work() {
     let (mut class, id) = class();
     class.advance(2 * HOUR_MS);
     class.move_to("ada", "B");
@@ -158,7 +158,7 @@ fn move_after_due_date_changes_nothing() {
 }
 
 #[test]
-fn extension_assigns_work_to_an_outsider() {
+fn extension_lets_student_from_other_section_submit() {
     let (mut class, _) = class();
     class.set_override("lab", "bob", OverrideSettings { extra_attempts: 1, ..OverrideSettings::default() });
     assert!(class.submit("bob", "lab", "mine", "").is_ok());
@@ -177,14 +177,14 @@ fn excusing_a_section_removes_missing_scores() {
 }
 
 #[test]
-fn section_excuse_needs_feature_level() {
+fn excusing_section_is_refused_at_older_feature_level() {
     let (mut class, _) = class();
     class.world.set_feature_level(levels::AUDIENCES - 1);
     assert_eq!(excuse(&mut class, "A").unwrap_err(), "INVALID_ARGUMENT");
 }
 
 #[test]
-fn rejects_bad_audience_changes() {
+fn invalid_changes_to_assigned_sections_are_rejected() {
     let (mut class, _) = class();
     assert_eq!(assign(&mut class, "ines", &["C"]).unwrap_err(), "NOT_FOUND");
     assert_eq!(assign(&mut class, "tom", &["B"]).unwrap_err(), "WRONG_ROLE");

@@ -15,10 +15,10 @@ use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, levels, tables};
 
-/// One assignment result weighs as much as this many answers. This is also the minimum total weight needed to report a
-/// level.
+/// One assignment result weighs as much as this many answers to questions. A mastery level is only reported once a
+/// student's results and answers together have at least this weight.
 const WEIGHT: i64 = 5;
-/// The maximum number of results that count. The newest assignments are kept.
+/// The maximum number of assignment results that count towards mastery. The newest assignments are used.
 const MAX_RESULTS: usize = 50;
 /// The number of a student's latest attempts that are searched for a visible test result.
 const MAX_ATTEMPTS: usize = 5;
@@ -38,7 +38,7 @@ struct AssignmentResult {
 }
 
 impl Coursework {
-    /// Reads a student's results. There are none below [`levels::ADAPTIVE_TUTOR`].
+    /// Reads a student's assignment results. Returns no results below feature level [`levels::ADAPTIVE_TUTOR`].
     pub(crate) fn read(view: &View<'_>, course_id: &str, user_id: &str) -> Result<Self> {
         let mut results = Vec::new();
         if !levels::has_adaptive_tutor(view.store)? {
@@ -70,36 +70,38 @@ impl Coursework {
         self.results.iter().flat_map(|result| &result.topics)
     }
 
-    /// Returns the results on a topic.
+    /// Returns the student's results for the assignments that cover `topic`.
     pub(crate) fn on_topic(&self, topic: &str) -> Vec<v1::Coursework> {
         let results = self.results.iter().filter(|result| result.topics.iter().any(|name| name == topic));
         results.map(|result| result.summary.clone()).collect()
     }
 
-    /// Returns the level in a skill's topic in millionths, or `None` if there is too little data.
+    /// Returns the student's mastery of `skill.topic` in millionths, or `None` if there is too little data.
     pub(crate) fn level(&self, skill: &SkillRecord) -> Option<i64> {
         weighted_mean(std::iter::once(answers_estimate(skill)).chain(self.on_topic(&skill.topic).iter().map(estimate)))
     }
 
-    /// Returns how much the assignment results raise or lower the level in a skill's topic, in millionths.
+    /// Returns how much the assignment results raise or lower the student's mastery of `skill.topic`, compared with
+    /// using only their answers to questions. The difference is in millionths.
     pub(crate) fn shift(&self, skill: &SkillRecord) -> i64 {
         self.level(skill).map_or(0, |level| level - answers_estimate(skill).0)
     }
 
-    /// Returns the level across all topics in millionths, or `None` if there is too little data.
+    /// Returns the student's mastery across all topics in millionths, or `None` if there is too little data.
     pub(crate) fn overall_level<'a>(&self, skills: impl Iterator<Item = &'a SkillRecord>) -> Option<i64> {
         weighted_mean(skills.map(answers_estimate).chain(self.results.iter().map(|result| estimate(&result.summary))))
     }
 }
 
-/// Returns the estimate from a student's answers, and its weight. Uses Laplace's rule of succession until the mastery
-/// model has enough answers.
+/// Estimates mastery from a student's answers to questions, and returns `(estimate, weight)`. Until the mastery model
+/// has enough answers, uses Laplace's rule of succession: `(right + 1) / (answers + 2)`.
 fn answers_estimate(skill: &SkillRecord) -> (i64, i64) {
     let answers = i64::from(skill.answers);
     (skill.mastery.unwrap_or_else(|| (i64::from(skill.right) + 1) * ONE / (answers + 2)), answers)
 }
 
-/// Returns the estimate from one result by Laplace's rule of succession, and its weight.
+/// Estimates mastery from one assignment result, and returns `(estimate, weight)`. Treats the result as `WEIGHT`
+/// answers, and applies Laplace's rule of succession.
 fn estimate(result: &v1::Coursework) -> (i64, i64) {
     ((WEIGHT * i64::from(result.percent) * ONE / 100 + ONE) / (WEIGHT + 2), WEIGHT)
 }
@@ -109,8 +111,8 @@ fn weighted_mean(estimates: impl Iterator<Item = (i64, i64)>) -> Option<i64> {
     (weights >= WEIGHT).then(|| sum / weights)
 }
 
-/// Returns the posted grade before any late deduction. Skips points that say nothing about the work's quality: those
-/// for missing work, and those for submitting.
+/// Returns the posted grade as a percentage, before any late deduction. Returns `None` for grades that say nothing
+/// about the work's quality: automatic scores for missing work, and points given just for submitting.
 fn graded_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<u32>> {
     if assignment.settings.as_ref().is_some_and(|settings| settings.points_for_submitting) {
         return Ok(None);
@@ -120,7 +122,8 @@ fn graded_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str)
     Ok(grade.and_then(|grade| percent(grade.entered_score, assignment::points_possible(assignment))))
 }
 
-/// Returns the result of the always-visible tests, for the latest attempt that has one.
+/// Returns the percentage that the student scored on the always-visible tests. Uses the latest attempt whose test
+/// result the student can see.
 fn tested_percent(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<u32>> {
     let Some(record) = checker::of(view.store, assignment)?.filter(|record| !record.stopped) else { return Ok(None) };
     let per_day = checker::settings(&checker::newest(view.store, &record)?).results_per_day;

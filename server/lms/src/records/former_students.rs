@@ -1,4 +1,4 @@
-//! Students who left a course, whose work is kept but isn't counted.
+//! Leaves former students out of a course's counts, such as the number of submissions. Their work is still stored.
 //!
 //! Stored counts include former students, so the counts need no update when a student leaves or returns. Queries
 //! subtract the former students instead.
@@ -12,7 +12,8 @@ use crate::store::keys::{key1, key3};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
-/// The people in a course who get no grades: removed and inactive students, and staff, who may have been students.
+/// The course members whose work isn't counted: removed students, inactive students and staff. Staff are included
+/// because they may have been students in the course earlier.
 #[derive(Default)]
 pub(crate) struct FormerStudents {
     /// Each person's user id and gradebook row.
@@ -63,7 +64,7 @@ impl FormerStudents {
     }
 }
 
-/// Returns true if the user gets no grades in the course.
+/// Returns true unless the user is currently enrolled in the course as a student who gets grades.
 pub(crate) fn is_former(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<bool> {
     Ok(!enrollment::find(store, course_id, user_id)?.as_ref().is_some_and(enrollment::is_graded_student))
 }

@@ -1,4 +1,4 @@
-//! Reads the attempts that form a student's git history, and their packs.
+//! Reads the attempts that form a student's git history, and the git packs that store their commits.
 //!
 //! A team's history consists of the team's attempts, including those from before a member joined. It never includes
 //! what a member submitted alone, because anyone who joined the team could then read that work.
@@ -10,7 +10,8 @@ use crate::records::{file, submission, team};
 use crate::store::keys::{key2, key3};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
-/// The maximum number of packs that are needed to rebuild one commit.
+/// The maximum length of a chain of git packs. Each pack builds on the earlier ones, so restoring a commit needs them
+/// all.
 const MAX_CHAIN: usize = 20;
 /// The number of attempts that are read at a time when looking for a file.
 const BATCH: usize = 50;
@@ -29,7 +30,8 @@ pub(crate) fn head(store: &dyn Store, assignment_id: &str, user_id: &str) -> Sto
     }
 }
 
-/// Returns the attempt before `attempt`. The result is the same for every member's copy of a team's attempt.
+/// Returns the attempt before `attempt`. Each team member has their own copy of a team's attempt, and all copies give
+/// the same result.
 pub(crate) fn previous(store: &dyn Store, attempt: &SubmissionRecord) -> StoreResult<Option<SubmissionRecord>> {
     let previous_of = |user_id: &str| -> StoreResult<Option<SubmissionRecord>> {
         let id = &attempt.assignment_id;
@@ -47,7 +49,7 @@ pub(crate) fn previous(store: &dyn Store, attempt: &SubmissionRecord) -> StoreRe
     Ok(attempts.into_iter().max_by_key(|it| it.attempt))
 }
 
-/// Returns the ids of the packs that hold a commit's history, oldest first.
+/// Returns the file ids of the git packs that hold a commit's history, oldest first.
 pub(crate) fn pack_ids(git: &GitRecord) -> Vec<String> {
     if git.pack_file_id.is_empty() {
         return Vec::new();
@@ -55,15 +57,16 @@ pub(crate) fn pack_ids(git: &GitRecord) -> Vec<String> {
     git.base_file_ids.iter().chain([&git.pack_file_id]).cloned().collect()
 }
 
-/// Returns the id of the pack that belongs to a submission or a late-work request, as a list of at most one id.
+/// Returns the file id of the git pack that was uploaded with a submission or late-work request, without the earlier
+/// packs that it builds on. The slice is empty if there is no pack.
 pub(crate) fn own_pack(git: Option<&GitRecord>) -> &[String] {
     git.filter(|git| !git.pack_file_id.is_empty()).map_or(&[], |git| std::slice::from_ref(&git.pack_file_id))
 }
 
-/// Returns true if the student's next pack may build on the packs of `attempt`.
+/// Returns true if the student's next git pack may build on the packs of `attempt`, instead of repeating their content.
 ///
-/// All packs of a chain must have the same owners. Whoever can read the last pack can then read the others, and erasing
-/// a person never deletes a pack that somebody else needs.
+/// Packs that build on each other must belong to the same student or the same team members. That way, whoever can read
+/// the last pack can read the others, and erasing a person never deletes a pack that somebody else needs.
 pub(crate) fn is_extendable(store: &dyn Store, attempt: &SubmissionRecord, user_id: &str) -> StoreResult<bool> {
     let length = attempt.git.as_ref().map_or(0, |git| pack_ids(git).len());
     let mut team = team::team_for_assignment(store, &attempt.assignment_id, user_id)?.unwrap_or_default();
@@ -92,7 +95,7 @@ pub(crate) fn is_team_file(store: &dyn Store, file: &FileRecord, user_id: &str) 
     }
 }
 
-/// Converts a submission's commit and packs to their API message.
+/// Converts a submission's commit and git packs to their API message.
 pub(crate) fn to_proto(store: &dyn Store, git: &GitRecord) -> StoreResult<v1::GitHistory> {
     Ok(v1::GitHistory {
         commit: git.commit.clone(),

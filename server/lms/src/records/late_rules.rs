@@ -14,7 +14,7 @@ pub(crate) fn calendar(course: &CourseRecord, policy: &GradingPolicy) -> Calenda
     Calendar::new(time_zone::get(&course.time_zone), policy.days_off.as_ref())
 }
 
-/// Returns an assignment's late rule. Falls back to the group's rule, and then to the course's rule.
+/// Returns an assignment's late rule. Falls back to the rule of its assignment group, and then to the course's rule.
 pub(crate) fn settings(
     store: &dyn Store,
     policy: &GradingPolicy,
@@ -39,7 +39,8 @@ pub(crate) fn of(
     Ok(Rule { settings: settings(store, policy, assignment)?, calendar: calendar(course, policy) })
 }
 
-/// Returns when the late rule closes an assignment that is due at `due_ms`.
+/// Returns the time at which an assignment due at `due_ms` stops accepting late work, if its late rule sets such a
+/// limit.
 pub(crate) fn closes_at_ms(
     store: &dyn Store,
     course: &CourseRecord,

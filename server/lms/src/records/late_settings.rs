@@ -15,18 +15,18 @@ use crate::store::{Store, validate};
 
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: u32 = 10_000;
-/// The largest deduction in points: one million, in hundredths of a point.
+/// The largest late deduction: one million points. The value is in hundredths of a point.
 const MAX_DEDUCTION: u32 = 100_000_000;
 const MAX_STEPS: usize = 20;
 const MAX_ALLOWANCES: usize = 20;
 const MAX_HOLIDAYS: usize = 400;
-/// The longest duration in a rule or an extension.
+/// The longest duration that a late rule or an extension may specify, in days.
 const MAX_DAYS: u32 = 366;
 /// The maximum number of units in an allowance. Also limits the extra units that staff can add.
 pub(crate) const MAX_UNITS: u32 = 10_000;
 
-/// Validates a policy that replaces `before`. A policy describes late deductions twice, in the simple `late` field and
-/// in `late_rule`, so this also keeps the two consistent.
+/// Validates the late-work settings of a grading policy that replaces `before`. A policy stores its late deductions
+/// twice, in the simple `late` field and in `late_rule`, so this also keeps the two consistent.
 pub(crate) fn check_policy(
     store: &dyn Store,
     course_id: &str,
@@ -64,7 +64,7 @@ pub(crate) fn check_policy(
     Ok(policy)
 }
 
-/// Validates the late rule of a group.
+/// Validates the late rule of an assignment group.
 pub(crate) fn check_group(store: &dyn Store, course_id: &str, rule: Option<&LateRule>) -> Result<()> {
     check_rule(&policy::read(store, course_id)?.policy.unwrap_or_default(), rule)
 }
@@ -129,7 +129,7 @@ fn check_step(step: &LateStep) -> Result<()> {
     Ok(())
 }
 
-/// Returns the days off sorted and without duplicates.
+/// Validates a course's weekend days and holidays, and returns them sorted and without duplicates.
 fn check_days_off(days: DaysOff) -> Result<DaysOff> {
     let weekend: BTreeSet<u32> = days.weekend.into_iter().collect();
     if weekend.len() == 7 || weekend.iter().any(|day| !(1..=7).contains(day)) {
@@ -170,13 +170,14 @@ fn require_unused(store: &dyn Store, course_id: &str, policy: &GradingPolicy, na
     Ok(())
 }
 
-/// Formats a rule as its options, such as `late rule [steps deduct=10,every=1d | closes 2d]`.
+/// Formats a late rule for the audit trail, such as `late rule [steps deduct=10,every=1d | closes 2d]`.
 pub(crate) fn rule_text(rule: Option<&LateRule>) -> Option<String> {
     let options = late_text::changed_options(rule?).into_iter().map(|(name, value)| format!("{name} {value}"));
     Some(format!("late rule [{}]", options.collect::<Vec<_>>().join(" | ")))
 }
 
-/// Formats an assignment's late rule and its cost as a retake. Empty if it has neither.
+/// Formats an assignment's late rule and, if the assignment is a retake, its cost in allowance units. Returns an empty
+/// string if there is neither.
 pub(crate) fn assignment_text(settings: &AssignmentSettings) -> String {
     let retake = settings.retake.as_ref().map(|retake| format!("retake [{} {}]", retake.units, retake.allowance));
     rule_text(settings.late_rule.as_ref()).into_iter().chain(retake).collect::<Vec<_>>().join("; ")

@@ -19,7 +19,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreResult, levels, lookup};
 
-/// Returns the students who share a student's next submission, beginning with that student.
+/// Returns `user_id`, followed by the ids of their teammates who are still students in the course.
 fn submitters(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<String>> {
     let mut ids = vec![user_id.to_owned()];
     for id in team::member_ids(store, &assignment.assignment_id, user_id)? {
@@ -45,8 +45,8 @@ fn payers(
     user_ids.iter().map(payer).collect()
 }
 
-/// Checks whether the late rule refuses work submitted at `at_ms` because too few units are left. If so, returns the
-/// name of the allowance.
+/// Checks whether work submitted at `at_ms` must be refused because too little of an allowance, such as late days, is
+/// left. If so, returns the name of that allowance.
 pub(crate) fn unpaid_allowance(
     store: &dyn Store,
     course: &CourseRecord,
@@ -84,7 +84,7 @@ pub(crate) fn require_lateness_paid(
     }
 }
 
-/// Refuses an attempt at a retake if the student or a teammate can't pay for it.
+/// Refuses an attempt at a retake if the student or a teammate has too few allowance units left for it.
 pub(crate) fn require_retake_paid(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
     if retake(assignment).is_none() {
         return Ok(());
@@ -105,7 +105,8 @@ pub(crate) fn require_graded_retakes_paid<'a>(
     require_paid(store, course_id, grades.filter(|(assignment, _)| is_paid_by_grade(assignment)).collect())
 }
 
-/// Refuses unless each student can pay for all of their listed retakes together.
+/// Refuses unless each student has enough allowance units for all of their retakes in `taken`, which lists
+/// `(retake, user id)` pairs.
 fn require_paid(store: &dyn Store, course_id: &str, taken: Vec<(&AssignmentRecord, &str)>) -> Result<()> {
     if taken.is_empty() {
         return Ok(());
@@ -138,8 +139,8 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    /// Reads the caller's terms. Returns `None` for staff, or if the cluster's feature level doesn't support late
-    /// rules.
+    /// Reads the course's grading policy and the calling student's allowances. Returns `None` for staff, or if the
+    /// cluster's feature level doesn't support late rules.
     pub(crate) fn of_caller(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Self>> {
         if access.is_staff() || view.store.feature_level()? < levels::LATE_RULES {
             return Ok(None);
@@ -150,13 +151,13 @@ impl Terms {
         Ok(Some(Self { policy, book, account }))
     }
 
-    /// Adds the student's allowances to their grades.
+    /// Fills in the student's remaining late days and other allowances in a `ListMyGrades` response.
     pub(crate) fn add_to_grades(&self, grades: &mut v1::ListMyGradesResponse) {
         grades.late_days_left = self.account.left(LATE_DAYS, None);
         grades.allowances = self.account.balances();
     }
 
-    /// Adds the terms of an assignment to its API message.
+    /// Fills in `assignment.late_terms`, which tells the student what submitting late or taking a retake would cost.
     pub(crate) fn add_to_assignment(
         &self,
         view: &View<'_>,

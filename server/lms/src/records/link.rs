@@ -12,7 +12,7 @@ use crate::store::refusal::Result;
 use crate::store::tables::Table;
 use crate::store::{Store, limits, validate};
 
-/// Returns the table and key of a link's index row, if it has one.
+/// Returns the table and key under which an identity link is indexed, or `None` if it has neither subject nor username.
 pub(crate) fn index_row(link: &Identity) -> Option<(Table, Vec<u8>)> {
     if !link.subject.is_empty() {
         return Some((Table::UsersByIdentity, key(&link.provider, &link.subject)));
@@ -27,12 +27,12 @@ fn key(provider: &str, name: &str) -> Vec<u8> {
     hasher.finalize().as_bytes().to_vec()
 }
 
-/// Returns the account that is linked to a subject.
+/// Returns the account that is linked to `subject`, the identity provider's permanent id for a user.
 pub(crate) fn by_subject(store: &dyn Store, provider: &str, subject: &str) -> Result<Option<UserRecord>> {
     by_index(store, Table::UsersByIdentity, &key(provider, subject))
 }
 
-/// Returns the account that has a pending link to this username at the provider.
+/// Returns the account that is waiting to be linked to the identity provider's user with this username.
 pub(crate) fn by_pending_username(store: &dyn Store, provider: &str, username: &str) -> Result<Option<UserRecord>> {
     by_index(store, Table::PendingLinks, &key(provider, username))
 }
@@ -52,22 +52,23 @@ pub(crate) fn provider_username(text: &str) -> String {
     if is_valid { text.to_ascii_lowercase() } else { String::new() }
 }
 
-/// Returns an account's link to a provider.
+/// Returns an account's link to the given identity provider, if it has one.
 pub(crate) fn find<'a>(record: &'a UserRecord, provider: &str) -> Option<&'a Identity> {
     record.identities.iter().find(|link| link.provider == provider)
 }
 
-/// Returns true if somebody has signed in through the link.
+/// Returns true if somebody has signed in to the account with this linked identity.
 pub(crate) fn was_used(link: &Identity) -> bool {
     link.valid_until_ms > 0
 }
 
-/// Returns true if the account has an owner: it was activated, or an administrator has linked it.
+/// Returns true if somebody owns the account: it has been activated, or is linked to a user of an identity provider.
 pub(crate) fn is_in_use(record: &UserRecord) -> bool {
     record.ever_activated || !record.identities.is_empty()
 }
 
-/// Converts a removed link to a block, which stops the same person from being linked again.
+/// Converts a removed identity link to a *block*: a record that stops the same person from being linked to the account
+/// again.
 ///
 /// A block stores only digests of the subject and username, because the block is kept after the person is erased.
 pub(crate) fn to_block(link: Identity) -> Identity {
@@ -80,7 +81,7 @@ fn digest(name: &str) -> String {
     if name.is_empty() { String::new() } else { blake3::hash(name.as_bytes()).to_hex().to_string() }
 }
 
-/// Returns true if the block `blocked` applies to the person with this subject and username.
+/// Returns true if `blocked`, an entry in an account's `blocked_identities`, matches this user of an identity provider.
 pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username: &str) -> bool {
     let is_same = if blocked.subject.is_empty() {
         blocked.username == digest(username)
@@ -90,7 +91,7 @@ pub(crate) fn blocks(blocked: &Identity, provider: &str, subject: &str, username
     blocked.provider == provider && is_same
 }
 
-/// Removes the account's blocks against the person who is now linked to the account at `provider`.
+/// Removes the identity that the account is now linked to at `provider` from the account's `blocked_identities`.
 pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     let Some(link) = find(record, provider).cloned().map(to_block) else { return };
     let same = |a: &str, b: &str| !a.is_empty() && a == b;
@@ -100,8 +101,8 @@ pub(crate) fn lift_blocks(record: &mut UserRecord, provider: &str) {
     });
 }
 
-/// Returns true if the account was linked by release 0.2.0. In that case, somebody who knew the account's password may
-/// still be signed in.
+/// Returns true if release 0.2.0 linked the account to an identity provider, and the account hasn't been secured since.
+/// Somebody who knew the account's password may then still be signed in.
 pub(crate) fn has_old(record: &UserRecord) -> bool {
     record.identities.iter().any(|link| is_old(record, link))
 }
@@ -110,13 +111,13 @@ fn is_old(record: &UserRecord, link: &Identity) -> bool {
     link.linked_at_ms == 0 && !link.secured && record.password_version > 0
 }
 
-/// Describes a link for the audit trail, such as `ldap zoe`.
+/// Describes an identity link for the audit trail, such as `ldap zoe`.
 pub(crate) fn describe(link: &Identity) -> String {
     let name = if link.username.is_empty() { &link.subject } else { &link.username };
     format!("{} {name}", link.provider).trim_end().to_owned()
 }
 
-/// Returns an account's current links, followed by its blocked links.
+/// Returns an account's current links to identity providers, followed by its blocked identities.
 pub(crate) fn list(record: &UserRecord) -> Vec<AccountLink> {
     let current = record.identities.iter().map(|link| to_proto(record, link));
     let blocked = |link| AccountLink {
@@ -128,7 +129,7 @@ pub(crate) fn list(record: &UserRecord) -> Vec<AccountLink> {
     current.chain(record.blocked_identities.iter().map(blocked)).collect()
 }
 
-/// Converts one of the account's current links to its API message.
+/// Converts one of the account's current identity links to its API message.
 pub(crate) fn to_proto(record: &UserRecord, link: &Identity) -> AccountLink {
     let state = if is_old(record, link) {
         LinkState::Old

@@ -1,4 +1,4 @@
-//! Tells readers whether a course's grades are still being recalculated.
+//! Checks whether a course's grades are still being recalculated.
 
 use lectern_proto::internal::v1::{ScheduleRecord, schedule_record::What};
 
@@ -7,10 +7,10 @@ use crate::store::keys::key1;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
-/// The maximum number of due jobs to search. Only an overloaded cluster has that many.
+/// The maximum number of scheduled jobs to scan. Only an overloaded cluster has this many jobs due at once.
 const MAX_JOBS: usize = 5_000;
 
-/// Returns true if batches that change the course's grades have yet to run.
+/// Returns true if background jobs that change the course's grades are still waiting to run.
 pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> StoreResult<bool> {
     if !store.prefix(tables::Recalculations, &key1(course_id), None, Order::Ascending, 1)?.is_empty() {
         return Ok(true);

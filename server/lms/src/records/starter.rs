@@ -1,7 +1,8 @@
 //! Reads the versions of an assignment's starter files.
 //!
-//! The current version is the assignment's attachments. Each replaced version is stored as a table row. The current
-//! version also has a row if students could see it before the assignment was hidden.
+//! The current starter files are the assignment's attachments. When staff replace them, the old version is saved in the
+//! `StarterVersions` table. The current version is also saved there if the assignment is hidden after students could
+//! see it.
 
 use std::collections::BTreeSet;
 
@@ -13,20 +14,20 @@ use crate::records::file;
 use crate::store::keys::key1;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// The maximum number of replaced versions that an assignment keeps.
+/// The maximum number of old versions of its starter files that an assignment keeps.
 pub(crate) const MAX_REPLACED: usize = 30;
 
-/// Returns the replaced versions with their keys, oldest first.
+/// Returns the old versions of an assignment's starter files with their table keys, oldest first.
 pub(crate) fn replaced(store: &dyn Store, assignment_id: &str) -> StoreResult<Vec<(Vec<u8>, StarterVersionRecord)>> {
     store.records(tables::StarterVersions, &key1(assignment_id), None, Order::Ascending, MAX_REPLACED)
 }
 
-/// Returns the ids of the files in all replaced versions. An id can occur more than once.
+/// Returns the file ids in all old versions of the starter files. An id can occur more than once.
 pub(crate) fn replaced_file_ids(store: &dyn Store, assignment_id: &str) -> StoreResult<Vec<String>> {
     Ok(replaced(store, assignment_id)?.into_iter().flat_map(|(_, version)| version.file_ids).collect())
 }
 
-/// Returns the current version.
+/// Returns the current version of an assignment's starter files.
 pub(crate) fn current(assignment: &AssignmentRecord) -> StarterVersionRecord {
     let settings = assignment.settings.as_ref();
     StarterVersionRecord {
@@ -37,7 +38,7 @@ pub(crate) fn current(assignment: &AssignmentRecord) -> StarterVersionRecord {
     }
 }
 
-/// Returns the name, digest and mode of each file.
+/// Returns the name, digest and executable flag of each file in `version`.
 fn contents(store: &dyn Store, version: &StarterVersionRecord) -> StoreResult<BTreeSet<(String, Vec<u8>, bool)>> {
     let files = file::file_refs(store, &version.file_ids)?;
     Ok(files.into_iter().map(|file| (file.name, file.digest, file.executable)).collect())
@@ -59,7 +60,7 @@ pub(crate) fn is_same(store: &dyn Store, a: &StarterVersionRecord, b: &StarterVe
         && has_same_files(store, a, b)?)
 }
 
-/// Returns all versions as API messages, oldest first.
+/// Returns all versions of an assignment's starter files as API messages, oldest first.
 pub(crate) fn versions(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Vec<v1::StarterVersion>> {
     let mut records: Vec<_> = replaced(store, &assignment.assignment_id)?.into_iter().map(|(_, it)| it).collect();
     let latest = current(assignment);

@@ -6,12 +6,12 @@ use lectern_proto::v1;
 use crate::store::keys::key3;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
-/// Returns the key of a student's request. Both tables for extension requests use this key.
+/// Returns the key of a student's extension request in both `TimeRequests` and `PendingTimeRequests`.
 pub(crate) fn key(assignment: &AssignmentRecord, user_id: &str) -> Vec<u8> {
     key3(&assignment.course_id, user_id, &assignment.assignment_id)
 }
 
-/// Returns a student's latest request for an assignment.
+/// Returns a student's latest request for an extension on this assignment.
 pub(crate) fn read(
     store: &dyn Store,
     assignment: &AssignmentRecord,

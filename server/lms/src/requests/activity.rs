@@ -17,7 +17,8 @@ use crate::store::{Store, StoreExt, limits, paging, tables};
 
 /// The maximum number of tests to return.
 const MAX_TESTS: usize = 20;
-/// The maximum total size of the test reports to read. A report includes the output of its tests.
+/// The maximum total size of the test reports that one query reads. Reports can be large, since they include test
+/// output.
 const MAX_REPORT_BYTES: usize = 64 << 20;
 
 /// Returns the submission times and the most failed tests. Counts only students whom the caller can see.
@@ -27,7 +28,7 @@ pub fn get_activity(view: &View<'_>, request: &v1::GetActivityRequest) -> Result
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let id = &assignment.assignment_id;
     let mut response = v1::GetActivityResponse::default();
-    // Identical submissions share a check.
+    // Count the students for each check id. Identical submissions are only checked once, so they have the same id.
     let mut students_by_check: BTreeMap<String, u32> = BTreeMap::new();
     let prefix = key1(&access.course.course_id);
     paging::each(view.store, tables::Enrollments, &prefix, limits::STUDENTS_COUNTED, |member: EnrollmentRecord| {
@@ -53,13 +54,14 @@ pub fn get_activity(view: &View<'_>, request: &v1::GetActivityRequest) -> Result
     Ok(response)
 }
 
-/// Returns the number of students with a result, and the tests that fail in at least `min_checks` checks.
+/// Returns the number of students who have a test result, and the most often failed tests. Omits tests that failed for
+/// fewer than `min_checks` distinct submissions.
 fn count_failures(
     store: &dyn Store,
     students_by_check: &BTreeMap<String, u32>,
     min_checks: u32,
 ) -> Result<(u32, Vec<v1::FailedTest>)> {
-    // The numbers of students and of checks that fail each test.
+    // Maps each test's name to `(students who failed it, checks in which it failed)`.
     let mut failures: BTreeMap<String, (u32, u32)> = BTreeMap::new();
     let (mut tested, mut bytes) = (0, 0);
     for (check_id, students) in students_by_check {
@@ -97,7 +99,8 @@ mod tests {
     use super::*;
     use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 
-    /// Submits each text and reports its results. A submission fails the tests that its text names.
+    /// Submits each `(user, text)` pair and reports test results for it. The text names the tests that fail: "day hour"
+    /// fails the tests `day` and `hour`.
     fn submit_and_check(fixture: &mut CheckFixture, work: &[(&str, &str)]) {
         for (user, text) in work {
             fixture.submit(user, text);
@@ -142,7 +145,7 @@ mod tests {
 
     /// If only one submission fails a test, the test's name may come from that student's file name and identify them.
     #[test]
-    fn anonymous_grading_omits_unique_failures() {
+    fn anonymous_grading_hides_tests_failed_by_one_submission() {
         let mut fixture = CheckFixture::new(graded());
         fixture.class.change_settings("hw1", |it| (it.anonymous_grading, it.post_manually) = (true, true));
         submit_and_check(&mut fixture, &[("ada", "day hour"), ("bob", "hour")]);

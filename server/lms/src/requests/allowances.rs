@@ -1,4 +1,5 @@
-//! Lists students' allowances, and adds units for one student. `records/allowances.rs` does the counting.
+//! Handles requests to list students' allowances, such as late days, and to give a student extra units.
+//! `records/allowances.rs` calculates the balances.
 
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::{self, Allowance, EventKind, PersonRef};
@@ -29,7 +30,8 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
         return only(lookup::person(store, view.actor.user_id())?);
     }
     access.require_staff()?;
-    // Spent late days would show whose anonymous work is late.
+    // During anonymous grading, only instructors may see the balances. A TA could otherwise work out who wrote a late
+    // submission by seeing who has spent late days.
     if allowances::assignments(store, course_id)?.iter().any(anonymous::is_active) {
         access.require_instructor()?;
     }
@@ -47,7 +49,7 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
     Ok(v1::ListAllowancesResponse { students, next_page_token })
 }
 
-/// Adds units to a student's allowance, or takes added units back.
+/// Gives a student extra units of an allowance, such as late days. A negative number removes extra units given earlier.
 pub(crate) fn give_units(tx: &mut Tx<'_, '_>, request: &v1::GiveUnitsRequest) -> Result<v1::GiveUnitsResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let (course_id, name) = (&access.course.course_id, &request.allowance);

@@ -26,7 +26,7 @@ fn left(class: &Class, who: &str) -> Vec<u32> {
     page.students.iter().flat_map(|student| &student.allowances).map(|balance| balance.left).collect()
 }
 
-/// Submits as ada, and returns false if the work became a late-work request.
+/// Submits as Ada. Returns true if the work is accepted, and false if it is too late and needs the staff's approval.
 fn is_accepted(class: &mut Class, slug: &str) -> bool {
     class.submit("ada", slug, "work", "").unwrap().submission.is_some()
 }
@@ -43,7 +43,7 @@ fn retake() -> v1::Retake {
 }
 
 #[test]
-fn instructor_adds_units_for_one_student() {
+fn instructor_can_give_one_student_extra_late_days() {
     let mut class = Class::new();
     assert!(give(&mut class, "tom", LATE_DAYS, 2).is_err());
     assert_eq!(give(&mut class, "ines", "tokens", 2).unwrap_err(), "NOT_FOUND");
@@ -93,7 +93,7 @@ fn work_needs_approval_when_late_days_run_out() {
 }
 
 #[test]
-fn late_team_work_needs_units_from_every_member() {
+fn late_submission_needs_late_days_from_every_teammate() {
     let mut class = Class::new();
     class.change_policy(|policy| policy.late_rule = Some(rule(&[("when-empty", "refuse"), ("team", "all")]))).unwrap();
     class.team_up();
@@ -106,7 +106,7 @@ fn late_team_work_needs_units_from_every_member() {
 }
 
 #[test]
-fn retakes_are_limited() {
+fn retake_is_refused_when_allowance_is_used_up() {
     let mut class = Class::new();
     class.set_allowance("retakes", 2).unwrap();
     for slug in ["redo1", "redo2"] {
@@ -126,7 +126,7 @@ fn retakes_are_limited() {
 }
 
 #[test]
-fn import_cannot_overspend_retakes() {
+fn importing_grades_cannot_exceed_retake_allowance() {
     let mut class = Class::new();
     class.set_allowance("retakes", 1).unwrap();
     let ids = ["paper1", "paper2"].map(|slug| {
@@ -142,7 +142,7 @@ fn import_cannot_overspend_retakes() {
 }
 
 #[test]
-fn starting_quiz_retake_spends_a_unit() {
+fn starting_quiz_retake_spends_retake_allowance() {
     let mut exam = Exam::new();
     exam.class.set_allowance("retakes", 1).unwrap();
     exam.change_assignment(|settings| settings.retake = Some(retake()));
@@ -151,7 +151,7 @@ fn starting_quiz_retake_spends_a_unit() {
 }
 
 #[test]
-fn refuses_invalid_rules() {
+fn invalid_late_settings_are_refused() {
     let mut class = Class::new();
     for (options, cause) in [
         (&[("steps", "deduct=101")][..], "at most 100 %"),
@@ -196,7 +196,7 @@ fn changing_simple_policy_updates_late_rule() {
 }
 
 #[test]
-fn only_instructors_set_rules() {
+fn only_instructors_can_set_late_rules() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let settings =
@@ -214,9 +214,10 @@ fn only_instructors_set_rules() {
     class.world.run::<v1::UpdateAssignmentResponse>("ines", update).unwrap();
 }
 
-/// Four late days, at most two for one assignment, and none for the report.
+/// Each student has four late days. They may spend at most two on any one assignment, and none on the assignment
+/// `report`.
 #[test]
-fn limits_late_days_by_assignment() {
+fn late_days_can_be_limited_per_assignment() {
     let mut class = Class::new();
     let steps = ("steps", "deduct=25,every=1d");
     let capped = rule(&[steps, ("max-units", "2")]);
@@ -245,7 +246,7 @@ fn added_late_days_reduce_existing_deduction() {
 }
 
 #[test]
-fn team_option_decides_who_needs_late_days() {
+fn late_rule_decides_whether_teammates_are_penalised_together() {
     for (team, expected) in [("each", [10, 8]), ("all", [8, 8])] {
         let mut class = Class::new();
         let rule = rule(&[("steps", "deduct=20,every=1d"), ("team", team), ("latest-counts", "true")]);

@@ -12,8 +12,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 /// The maximum number of earlier attempts that tests are told about.
 const MAX_EARLIER_ATTEMPTS: usize = 200;
 
-/// Hashes the score-relevant metadata into a check's id. An extension therefore changes the id, so a rerun runs the
-/// tests again instead of reusing the old result.
+/// Adds the metadata that can affect a score, such as the due date, to the hash that becomes a check's id. Granting an
+/// extension therefore changes the id, so a rerun runs the tests again instead of reusing the old result.
 pub(crate) fn hash(store: &dyn Store, work: &SubmissionRecord, hasher: &mut blake3::Hasher) -> StoreResult<()> {
     let (assignment, dates) = assignment_and_dates(store, work)?;
     hasher.update(submission::user_of(work.submitter.as_ref()).as_bytes()).update(&work.attempt.to_be_bytes());
@@ -53,7 +53,8 @@ fn assignment_and_dates(store: &dyn Store, work: &SubmissionRecord) -> StoreResu
     Ok((assignment, dates))
 }
 
-/// Describes a student. Anonymous assignments get a pseudonym, which stays the same after names are shown.
+/// Returns a student's identity as the tests see it. With anonymous grading, the tests see a pseudonym, even after the
+/// names have been revealed to the graders.
 fn submitter(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<CheckSubmitter> {
     let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
     let mut hasher = anonymous::secret_hasher(store, "lectern 2026 a student's number for tests")?;
@@ -76,7 +77,7 @@ fn submitter(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) ->
     Ok(CheckSubmitter { number, name: user.name, email, sis_id: user.sis_user_id })
 }
 
-/// Returns the attempts before `work`, oldest first. Only the latest one has its report.
+/// Returns the student's attempts before `work`, oldest first. Only the latest of them includes its test report.
 fn earlier_attempts(store: &dyn Store, work: &SubmissionRecord, user_id: &str) -> StoreResult<Vec<EarlierAttempt>> {
     let (prefix, own) = (key2(&work.assignment_id, user_id), key3(&work.assignment_id, user_id, work.attempt));
     let mut attempts = Vec::new();

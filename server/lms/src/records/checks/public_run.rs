@@ -1,4 +1,5 @@
-//! Reads runs of the public tests, their queue and their quotas.
+//! Reads public runs, their queue and their daily quotas. In a public run, a student tries their work against an
+//! assignment's public tests without submitting it.
 
 use lectern_proto::internal::v1::{PublicRunRecord, RunQuotaRecord};
 use lectern_proto::v1::{self, CheckLease, CheckerSettings};
@@ -10,9 +11,9 @@ use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
-/// How long a run counts towards the quota.
+/// How long a run of the public tests counts towards the user's daily quota.
 pub(crate) const QUOTA_WINDOW_MS: i64 = 24 * 60 * 60 * 1000;
-/// The limit on the rows counted for a queue position.
+/// The maximum number of rows to count in each queue when calculating a run's position.
 const MAX_COUNTED: usize = 1_000;
 /// The maximum number of queue rows to scan for a run that an older runner (without image support) can handle.
 const MAX_SKIPPED: usize = 50;
@@ -22,7 +23,7 @@ pub(crate) fn find(store: &dyn Store, run_id: &str) -> StoreResult<Option<Public
     store.record(tables::PublicRuns, &key1(run_id))
 }
 
-/// Returns the run's key in the queue. The key is only valid while the run waits.
+/// Returns the run's key in `PublicRunQueue`. The key is only valid while the run is waiting for a runner.
 pub(crate) fn queue_key(run: &PublicRunRecord) -> Vec<u8> {
     key2(run.since_ms, &run.run_id)
 }
@@ -32,8 +33,8 @@ pub(crate) fn quota_key(run: &PublicRunRecord) -> Vec<u8> {
     key3(&run.course_id, &run.user_id, &run.assignment_id)
 }
 
-/// Reads a quota, keeping only the runs that count at `now_ms`. A run's timestamp can be in the future if the cluster
-/// time was corrected backwards.
+/// Reads a quota record, keeping only the runs that began in the 24 hours up to `now_ms`. This also drops runs with a
+/// future timestamp, which can exist if the cluster's clock was set back.
 pub(crate) fn quota(store: &dyn Store, key: &[u8], now_ms: i64) -> StoreResult<RunQuotaRecord> {
     let mut quota = store.record(tables::RunQuotas, key)?.unwrap_or_default();
     quota.begun_at_ms.retain(|at_ms| (0..QUOTA_WINDOW_MS).contains(&(now_ms - at_ms)));
@@ -59,7 +60,7 @@ pub(crate) fn next(store: &dyn Store, prepares: bool) -> StoreResult<Option<Publ
     Ok(None)
 }
 
-/// Returns the number of checks and runs that go before a waiting run.
+/// Returns the number of checks and other public runs that are queued ahead of `run`.
 pub(crate) fn count_ahead(store: &dyn Store, run: &PublicRunRecord) -> StoreResult<u32> {
     let own = queue_key(run);
     let checks = store.range(Table::CheckQueue, &[], None, Order::Ascending, MAX_COUNTED)?.len();

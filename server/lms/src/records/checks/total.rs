@@ -1,6 +1,6 @@
 //! A checker's total: the score that earns all of an assignment's points.
 //!
-//! A result's own maximum score can't serve as the total, because that maximum shrinks when tests fail to load. Each
+//! The maximum score in a test report can't serve as the total, because it shrinks when some tests fail to load. Each
 //! result stores the total that applied when the result arrived. A new total therefore changes existing grades only
 //! after a rerun.
 
@@ -16,12 +16,12 @@ use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 /// The maximum number of attempts to scan when looking for results that were stored before totals were recorded.
 const MAX_ATTEMPTS_SEARCHED: usize = 20_000;
 
-/// Returns the total that a result's score is out of.
+/// Returns the total for a check's score: the 10 in "7 out of 10".
 pub(crate) fn of_check(check: &CheckRecord) -> i64 {
     if check.total > 0 { check.total } else { check.max_score }
 }
 
-/// Returns where a version's total comes from.
+/// Returns how a checker version's total score is determined. The default is to take it from the test reports.
 pub(crate) fn source(version: &CheckerVersionRecord) -> TotalSource {
     match version.total_source() {
         TotalSource::Unspecified => TotalSource::Reports,
@@ -29,8 +29,8 @@ pub(crate) fn source(version: &CheckerVersionRecord) -> TotalSource {
     }
 }
 
-/// Returns a version's total, or 0 if the total isn't known yet. `largest_max_score` is the highest maximum score that
-/// the version's tests have reported.
+/// Returns the score that earns full points with this checker version, or 0 if that isn't known yet.
+/// `largest_max_score` is the highest maximum score that the version's tests have reported.
 pub(crate) fn of_version(version: &CheckerVersionRecord, largest_max_score: i64) -> i64 {
     if source(version) == TotalSource::Reports { version.total.max(largest_max_score) } else { version.total }
 }
