@@ -56,8 +56,8 @@ fn read_releases() -> Result<(BTreeMap<String, Version>, Version), Box<dyn Error
             let [owner, second, third, _] = row.split('\t').collect::<Vec<_>>()[..] else {
                 return Err(format!("expected four columns: {row}").into());
             };
-            // In a released contract, a field or enum value has its number before its name. A oneof's fields are listed
-            // under `Message.oneof`.
+            // The row of a field or enum value has its number in the second column and its name in the third. A
+            // method's name is in the second column. For a field in a oneof, the first column is `Message.oneof`.
             let name = if second.parse::<u32>().is_ok() { third } else { second };
             let owner = owner.split('.').next().unwrap_or(owner);
             since.entry(format!("{owner}.{name}")).or_insert(*version);

@@ -1,4 +1,5 @@
-//! The contract's methods and commands, and the checks that they must pass for the build to succeed.
+//! Describes the RPC methods and Raft commands that the `.proto` files declare, and checks them. A failed check fails
+//! the build.
 
 /// A unary method of the public API.
 pub struct Method {
@@ -8,28 +9,28 @@ pub struct Method {
     pub request: String,
     /// The full name of the response type.
     pub response: String,
-    /// The name of a `MethodRules.Kind`, or `None` if the option is missing.
+    /// The method's `MethodRules.Kind`, such as `READ`. `None` if the `.proto` file doesn't declare one.
     pub kind: Option<String>,
     pub rules: Rules,
     /// True if the server's implementation of this method is written by hand.
     pub custom: bool,
 }
 
-/// A field of `Command.body`.
+/// A type of Raft command, declared as a field of the `Command.body` oneof.
 pub struct Command {
     pub number: u32,
     pub name: String,
     /// The full name of the field's type.
     pub message: String,
-    /// The rules declared on the command's own field. They don't apply if the command embeds a request. Such a command
-    /// uses the rules of that request's method.
+    /// The rules declared on this field in `command.proto`. If the field's type is the request of an RPC method, that
+    /// method's rules apply instead.
     pub rules: Rules,
 }
 
 /// When a command may be proposed, and by whom.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct Rules {
-    /// The feature level, or 0 if none is declared.
+    /// The feature level that the cluster must have reached to accept the command, or 0 if none is declared.
     pub level: u32,
     pub gate: bool,
     pub runner: bool,
@@ -41,17 +42,18 @@ pub struct Contract {
 }
 
 impl Contract {
-    /// Returns the command that embeds the method's request, if any.
+    /// Returns the Raft command that stores the method's request in the log, if any.
     pub fn command_of(&self, method: &Method) -> Option<&Command> {
         self.commands.iter().find(|command| command.message == method.request)
     }
 
-    /// Returns the method whose request the command embeds, if any.
+    /// Returns the RPC method whose request type is the command's payload, if any.
     fn method_of(&self, command: &Command) -> Option<&Method> {
         self.methods.iter().find(|method| method.request == command.message)
     }
 
-    /// Returns a command's rules. If the command embeds a method's request, these are the method's rules.
+    /// Returns a command's rules. If the command's payload is the request of an RPC method, returns that method's
+    /// rules.
     pub fn rules_of(&self, command: &Command) -> Rules {
         self.method_of(command).map_or(command.rules, |method| method.rules)
     }
@@ -192,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn accepts_valid_contract() {
+    fn valid_contract_has_no_errors() {
         assert_eq!(contract().errors(RELEASED), Vec::<String>::new());
     }
 
@@ -207,8 +209,8 @@ mod tests {
         assert_error(|it| it.methods.clear(), "command pin_post: no feature level");
     }
 
-    /// If a new command reused the feature level of an older method, nodes on the old release would stop during an
-    /// upgrade.
+    /// If a new command reused a released feature level, it could be proposed during an upgrade. Nodes that still run
+    /// the old release can't apply it, and would stop.
     #[test]
     fn rejects_new_command_that_reuses_a_released_feature_level() {
         assert_error(|it| it.methods[0].rules.level = 9, "use `level: 10`");
@@ -225,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_misplaced_rules() {
+    fn rejects_rules_declared_where_they_have_no_effect() {
         assert_error(|it| it.commands[1].rules.gate = true, "its rules belong on the method");
         let read_with_level = |it: &mut Contract| {
             it.commands.truncate(1);

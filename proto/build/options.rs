@@ -1,4 +1,4 @@
-//! Reads the methods and commands, with their options, from the compiled contract.
+//! Reads the RPC methods and Raft commands, with their protobuf options, from the compiled `.proto` files.
 
 use protox::prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, MethodDescriptor, ReflectMessage as _};
 

@@ -1,4 +1,4 @@
-//! Generates the tables of methods and commands. Other crates use these tables to generate code.
+//! Generates the tables of RPC methods and Raft commands. Other crates use these tables to generate code.
 //!
 //! Each table is a macro that passes the table's rows to a callback macro. `table!(callback, { extra })` expands to
 //! `callback! { extra rows }`. The code that uses a table can therefore be written as ordinary source in the crate that
@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 
 use crate::methods::{Contract, Method, camel, snake};
 
-/// The parameters that all tables take.
+/// The parameters of every generated macro: a callback macro, and extra tokens to pass to the callback.
 const CALLBACK: &str = "$callback:path, { $($extra:tt)* }";
 
 pub fn generate(contract: &Contract) -> String {

@@ -7,10 +7,12 @@
 //! The build finds newer fields by comparing the current contract with the released contracts in `releases/`. New
 //! fields need no annotation.
 
-/// The request header, such as `lectern-contract: 0.1.0 AssignmentGroupSettings.bonus`.
+/// The request header in which a client states which fields it knows, such as
+/// `lectern-contract: 0.1.0 AssignmentGroupSettings.bonus`.
 pub const HEADER: &str = "lectern-contract";
 
-/// The release to assume if a request has no header. This was the last release whose clients didn't send the header.
+/// The release to assume if a request has no `lectern-contract` header. This was the last release whose clients didn't
+/// send the header.
 const DEFAULT_RELEASE: Version = [0, 2, 0];
 
 /// Major, minor and patch number.
@@ -32,13 +34,14 @@ mod generated {
     include!(concat!(env!("OUT_DIR"), "/added_fields.rs"));
 }
 
-/// Returns the fields that were added to a method's request, at any depth. `path` is the gRPC path.
+/// Returns the fields, including nested ones, that were added to a method's request after the method was first
+/// released. `path` is the method's gRPC path.
 pub fn added_fields(path: &str) -> &'static [AddedField] {
     generated::added_fields(path)
 }
 
-/// Returns the header that a client of this build sends. Returns `None` if `DEFAULT_RELEASE` already has all of the
-/// request's fields.
+/// Returns the `lectern-contract` header to send when calling the method at `path`. Returns `None` if no header is
+/// needed, because the request has gained no fields since `DEFAULT_RELEASE`.
 pub fn header(path: &str) -> Option<String> {
     let added = added_fields(path);
     if added.iter().all(|field| field.since <= DEFAULT_RELEASE) {
@@ -49,8 +52,8 @@ pub fn header(path: &str) -> Option<String> {
     Some([release.as_str()].into_iter().chain(unreleased).collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the header to assume for a client of release 0.1.0, which sends no header. Only the user agent distinguishes
-/// such a client from a client of release 0.2.0.
+/// Returns the `lectern-contract` header to assume if `user_agent` belongs to a client of release 0.1. Neither 0.1.0
+/// nor 0.2.0 sends that header, so only the user agent tells them apart.
 pub fn header_for_user_agent(user_agent: &str) -> Option<&'static str> {
     let (program, version) = user_agent.split_once('/')?;
     let is_ours = matches!(program, "lectern-cli" | "lectern-client" | "lectern-tutor");
@@ -109,13 +112,13 @@ mod tests {
     }
 
     #[test]
-    fn default_release_is_0_2_0() {
+    fn missing_header_implies_release_0_2_0() {
         assert!(knows(UPDATE_GROUP, None, BONUS));
         assert!(!knows(CHOOSE_ATTEMPT, None, USER));
     }
 
     #[test]
-    fn detects_first_release_from_user_agent() {
+    fn user_agent_identifies_clients_of_release_0_1() {
         assert_eq!(header_for_user_agent("lectern-cli/0.1.0 tonic/0.14.2"), Some("0.1.0"));
         for other in ["lectern-cli/0.2.0 tonic/0.1.0", "lectern-cli/0.10.0", "grpc-python/0.1.0", ""] {
             assert_eq!(header_for_user_agent(other), None, "{other}");
@@ -123,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_malformed_header() {
+    fn malformed_contract_header_is_rejected() {
         for header in ["", "latest", "0.2", "0.2.0.1", BONUS] {
             assert_eq!(unknown_fields(UPDATE_GROUP, Some(header)), None, "{header}");
         }

@@ -10,7 +10,7 @@ use crate::System;
 /// The stack size for `main` on Windows, where the default is 1 MiB. Linux and macOS give it 8 MiB.
 const MAIN_STACK_BYTES: usize = 16 << 20;
 
-/// Runs a program's `main` with a stack that is large enough on every system.
+/// Runs a program's `main` with a stack that is large enough on every operating system.
 pub fn run_main(main: fn() -> ExitCode) -> ExitCode {
     if System::CURRENT.is_unix() {
         return main();
@@ -21,7 +21,7 @@ pub fn run_main(main: fn() -> ExitCode) -> ExitCode {
     }
 }
 
-/// A request from outside the process.
+/// A Unix signal, or the equivalent console event on Windows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Signal {
     /// The terminal was closed.
@@ -80,7 +80,7 @@ impl Signal {
     }
 }
 
-/// Catches signals, which then no longer end the process.
+/// A set of signal handlers. A signal that is caught no longer ends the process.
 pub struct Signals(Vec<(Signal, Listener)>);
 
 impl Signals {
@@ -99,8 +99,8 @@ impl Signals {
     }
 }
 
-/// Stops the whole process group, so that a wrapper script stops too. Returns when the shell resumes the job. Does
-/// nothing on Windows.
+/// Suspends the program, as Ctrl-Z does, and returns when the shell resumes it. Suspends the whole process group, which
+/// includes any wrapper script that started the program. Does nothing on Windows.
 pub fn suspend() -> io::Result<()> {
     #[cfg(unix)]
     rustix::process::kill_current_process_group(rustix::process::Signal::TSTP)?;

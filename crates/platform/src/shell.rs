@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn windows_finds_batch_files() {
+    fn program_lookup_finds_cmd_files_on_windows() {
         let bin = tempfile::tempdir().unwrap();
         // VS Code installs both files. `code` is a shell script, which Windows can't run.
         for name in ["code", "code.cmd"] {
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn expands_wildcards_below_home() {
+    fn tilde_and_wildcards_are_expanded() {
         let home = tempfile::tempdir().unwrap();
         let dir = home.path().join("hw [1]");
         fs::create_dir(&dir).unwrap();

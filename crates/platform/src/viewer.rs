@@ -1,8 +1,8 @@
 //! Decides how to show an untrusted file without running it.
 //!
 //! Opening a file runs it if its extension is registered to an interpreter, and any installed program can register an
-//! extension. Only known document types are therefore opened directly. The rule is the same on every system, because
-//! WSL and Wine let one system run another's programs.
+//! extension. Only known document types are therefore opened directly. The rule is the same on every operating system,
+//! because Linux can start Windows programs through WSL or Wine.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Write as _};
@@ -26,7 +26,7 @@ enum View {
     Document,
     /// Open a copy whose name ends in `.txt`.
     Text,
-    /// Open a page that shows the file in a frame without scripts.
+    /// Open a generated HTML page that embeds the file in an `iframe` with scripts disabled.
     WebPage,
 }
 
@@ -47,8 +47,8 @@ fn choose(path: &Path, sample: &[u8]) -> Option<View> {
     }
 }
 
-/// Returns the file to give to the desktop in place of `path`, or `None` if there is no safe way to show it. May write
-/// a copy beside `path`.
+/// Returns a file that is safe to open in its default application: either `path` itself, or a harmless copy that this
+/// function writes beside it. Returns `None` if there is no safe way to show the file.
 pub fn prepare(path: &Path) -> io::Result<Option<PathBuf>> {
     let mut sample = Vec::new();
     File::open(path)?.take(SAMPLE_BYTES).read_to_end(&mut sample)?;
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn key_file_opens_directly_only_if_zip() {
+    fn keynote_extension_is_trusted_only_for_zip_files() {
         assert_eq!(choose(Path::new("a.key"), b"PK\0"), Some(View::Document));
         assert_eq!(choose(Path::new("a.key"), b"REGEDIT4"), Some(View::Text));
     }
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn page_cannot_leave_its_frame() {
+    fn html_file_cannot_escape_its_sandboxed_iframe() {
         let dir = tempfile::tempdir().unwrap();
         fs::write(dir.path().join("a.html"), "\"></iframe><script>&").unwrap();
         let page = fs::read_to_string(prepare(&dir.path().join("a.html")).unwrap().unwrap()).unwrap();

@@ -1,4 +1,5 @@
-//! Measures how much of a question's subject a text contains.
+//! Measures how well a text covers the subject of a question, by checking which of the question's key words it
+//! contains.
 
 use std::collections::HashSet;
 
@@ -11,7 +12,7 @@ pub struct Subject {
     pub(crate) words: Vec<SubjectWord>,
 }
 
-/// A subject word: its stem, the stems of its synonyms, and its rarity in the index.
+/// One key word of a question. Holds the stems of the word and its synonyms, and the word's rarity in the search index.
 #[derive(Debug, Clone)]
 pub(crate) struct SubjectWord {
     pub stems: Vec<String>,

@@ -7,11 +7,11 @@ use std::path::Path;
 
 use crate::{Error, Result};
 
-/// An environment variable for tests, which names a step or a file. The process exits after that step or file, as if it
-/// had been killed.
+/// Tests set this environment variable to the name of an installation step or of a file. After finishing that step or
+/// writing that file, the process exits as if it had been killed.
 const FAULT: &str = "LECTERN_FAULT_SETUP_AFTER";
 
-/// Marks the end of a step, at which a test can interrupt the installation.
+/// Marks the end of an installation step. Exits the process if a test has asked to simulate a crash after this step.
 pub fn step_done(step: &str) {
     if std::env::var(FAULT).is_ok_and(|chosen| chosen == step) {
         std::process::exit(137);
@@ -46,7 +46,7 @@ pub fn read_or_create(path: &Path, create: impl FnOnce() -> Result<String>) -> R
     read(path)
 }
 
-/// Returns 32 random bytes in hexadecimal, as a line.
+/// Returns 32 random bytes in hexadecimal, followed by a newline.
 pub fn random_line() -> Result<String> {
     let mut bytes = [0; 32];
     getrandom::fill(&mut bytes).map_err(|error| format!("the system's random source failed: {error}"))?;

@@ -1,4 +1,4 @@
-//! Runs an installation: shows the plan, creates the folders, writes the files and starts the units.
+//! Runs an installation: shows the plan, creates the folders, writes the files and starts the systemd units.
 //!
 //! Root never writes the files, because the service's user owns them and could replace them with symlinks. Instead,
 //! root runs this program again as that user, once for [`Installer::write`] and once for [`Installer::finish`].
@@ -15,11 +15,12 @@ use clap::Args;
 use crate::files::{self, failed};
 use crate::{JoinTokenText, Result};
 
-/// Tells the child process which [`Phase`] to run.
+/// The environment variable that selects a [`Phase`] when root runs this program again as the service's user.
 const PHASE: &str = "LECTERN_SETUP_PHASE";
-/// Passes the join token to the child process, which may be unable to read the token's file.
+/// The environment variable in which root passes the join token to its unprivileged child process. The child may not be
+/// allowed to read the token's file.
 const TOKEN: &str = "LECTERN_SETUP_TOKEN";
-/// Exists if systemd manages the machine, according to `sd_booted(3)`.
+/// This folder exists if systemd manages the machine, according to `sd_booted(3)`.
 const SYSTEMD: &str = "/run/systemd/system";
 
 /// The options of every subcommand that sets up a machine.
@@ -53,7 +54,7 @@ impl InstallArgs {
 pub struct Plan {
     /// The user that the service runs as, or `None` for root.
     pub user: Option<&'static str>,
-    /// The folders that the user must own. The first one is locked during the installation.
+    /// The folders that the service's user must own. The first one is locked during the installation.
     pub folders: Vec<PathBuf>,
     /// The files and folders to show to the operator, each with a description.
     pub paths: Vec<(PathBuf, &'static str)>,
@@ -65,12 +66,12 @@ pub struct Plan {
     pub command: String,
 }
 
-/// The steps that differ between nodes, tutors and runners. Each step may run in a process of its own.
+/// The installation steps that differ between nodes, tutors and runners. Each step may run in a process of its own.
 pub trait Installer {
-    /// Returns the token that the machine joins with.
+    /// Returns the token with which this machine joins an existing cluster, if any.
     fn token(&self) -> Option<&JoinTokenText>;
 
-    /// Checks the machine without changing anything.
+    /// Inspects the machine and returns the changes that the installation would make. Changes nothing.
     fn plan(&self) -> Result<Plan>;
 
     /// Writes the files that are missing.

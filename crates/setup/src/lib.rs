@@ -1,4 +1,4 @@
-//! The code that `lectern-server setup` and the `join` subcommands of nodes, tutors and runners share.
+//! Installation code shared by `lectern-server setup` and by the `join` subcommands of nodes, tutors and runners.
 //!
 //! Start with [`install`], which runs an [`Installer`]. [`JoinTokenText`] is the token that a new machine joins with,
 //! and [`WorkerJoin`] redeems it for a tutor or a runner.
@@ -39,17 +39,17 @@ pub fn toml_string(value: impl std::fmt::Display) -> String {
     format!("\"{}\"", value.to_string().replace('\\', "\\\\").replace('"', "\\\""))
 }
 
-/// The files that `lectern-monitor` uses to connect when it runs on a node's machine. The node stores them in its CA's
-/// folder.
+/// The files from which `lectern-monitor` reads its credentials and the cluster's addresses, when it runs on the same
+/// machine as a node. The node stores them in the folder of its certificate authority (CA).
 pub mod local_operator {
     /// The data directory of a node that `setup` or `join` created.
     pub const DATA_DIR: &str = "/var/lib/lectern";
     /// The CA's folder, in the data directory.
     pub const FOLDER: &str = "tls";
-    /// An operator's certificate.
+    /// The file with the client certificate that identifies an operator.
     pub const CERTIFICATE: &str = "monitor.pem";
-    /// The certificate's key.
+    /// The file with the private key of the operator's certificate.
     pub const KEY: &str = "monitor.key";
-    /// The members' client addresses, one on each line.
+    /// The file that lists the addresses at which clients reach the cluster's nodes, one per line.
     pub const NODES: &str = "nodes";
 }

@@ -10,10 +10,10 @@ use lectern_client::{Client, ClientOptions, Trust, v1};
 
 use crate::{JoinTokenText, Result, files};
 
-/// The context string for deriving the account token.
+/// The BLAKE3 context string for deriving the token of the worker's account.
 const TOKEN_CONTEXT: &str = "lectern 2026-12 token of a worker's account";
 
-/// A worker's join in progress.
+/// The state of a tutor or runner while it joins a cluster.
 pub struct WorkerJoin<'a> {
     token: &'a JoinTokenText,
     token_file: PathBuf,
@@ -45,7 +45,8 @@ impl<'a> WorkerJoin<'a> {
         Ok(self.client.addresses())
     }
 
-    /// Uses up the join token. `signing_request` is empty for a runner.
+    /// Asks the cluster to admit this worker, which consumes the join token. `signing_request` is a tutor's certificate
+    /// signing request, and is empty for a runner.
     pub async fn redeem(&self, kind: v1::WorkerKind, signing_request: Vec<u8>) -> Result<v1::JoinWorkerResponse> {
         let new_token_id = blake3::hash(&self.secret).as_bytes().to_vec();
         let token = self.token.to_string();
@@ -55,7 +56,8 @@ impl<'a> WorkerJoin<'a> {
         Ok(response)
     }
 
-    /// Saves the account token. This must be the last write, because it marks the join as done.
+    /// Saves the account token. Call this after writing all other files, because `is_done` takes the saved token as
+    /// proof that the join is complete.
     pub fn finish(self) -> Result<()> {
         files::write(&self.token_file, &self.account_token())
     }

@@ -12,8 +12,8 @@ pub(crate) const MAX_UNPACKED_BYTES: usize = 64 << 20;
 
 /// Fails if the files have too many rows or cells in total. Does not parse the files.
 ///
-/// A file's delimiter is not known yet, so cells are counted using the candidate delimiter that occurs most often in
-/// that file.
+/// A file's delimiter is not known yet. To count cells, assume that it is whichever supported delimiter (such as a
+/// comma or tab) occurs most often in that file.
 pub fn check_size<'a>(files: impl IntoIterator<Item = &'a [u8]>) -> Result<(), TableError> {
     let (mut rows, mut separators) = (0, 0);
     for bytes in files {

@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_oversized_cell() {
+    fn cell_longer_than_excel_allows_is_rejected() {
         assert!(to_xlsx(&[vec!["x".repeat(40_000)]], |_| false).is_err());
     }
 }

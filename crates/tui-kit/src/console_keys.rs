@@ -15,10 +15,11 @@ const START_GAP: Duration = Duration::from_millis(15);
 const PASTE_GAP: Duration = Duration::from_millis(100);
 /// After this many characters in quick succession, the input is taken to be a paste, and [`PASTE_GAP`] applies.
 const CERTAIN_PASTE_CHARS: usize = 4;
-/// Accents of dead keys. The console reports the release of such a key, but not its press.
+/// The characters of dead keys, which put an accent on the next letter typed. The Windows console reports the release
+/// of such a key, but not its press.
 const DEAD_KEYS: &str = "´¨¸ˇ˘°˛˙˝΄¯";
 
-/// The state of the conversion.
+/// Converts a Windows console's key events to Unix-style events, and detects pasted text.
 #[derive(Default)]
 pub(crate) struct ConsoleKeys {
     /// The buffered key presses that may be part of a paste. A pause in the input flushes them.
@@ -57,7 +58,8 @@ impl ConsoleKeys {
         }
     }
 
-    /// Returns the pause after which the caller must call [`Self::flush`], or `None` if no keys are waiting.
+    /// Returns how long the caller should wait for more input before calling [`Self::flush`]. Returns `None` if no keys
+    /// are buffered.
     pub(crate) fn gap(&self) -> Option<Duration> {
         let is_certain = self.is_paste && self.burst.len() >= CERTAIN_PASTE_CHARS;
         (!self.burst.is_empty()).then_some(if is_certain { PASTE_GAP } else { START_GAP })
@@ -87,8 +89,8 @@ impl ConsoleKeys {
                 key.modifiers.contains(KeyModifiers::CONTROL | KeyModifiers::ALT) && !c.is_ascii_alphanumeric();
             return Some(if is_alt_gr { typed } else { key });
         }
-        // Match the release to a pressed key, or else to the oldest one. The characters can differ: `A` is released as
-        // `a` if Shift was released first.
+        // Remove the released key from `pressed`. If it isn't there, remove the oldest key instead, because a press and
+        // its release can report different characters: `A` is released as `a` if Shift was released first.
         if !self.pressed.is_empty() {
             self.pressed.remove(self.pressed.iter().position(|pressed| *pressed == c).unwrap_or(0));
             return None;
@@ -145,13 +147,13 @@ mod tests {
     }
 
     #[test]
-    fn releases_are_dropped() {
+    fn key_release_events_are_dropped() {
         assert_eq!(convert("^enter a | ctrl-s | esc"), ["a", "ctrl-s", "esc"]);
         assert_eq!(convert("+2 ^é"), ["2"], "Shift was released first");
     }
 
     #[test]
-    fn alt_gr_types_characters() {
+    fn alt_gr_combinations_become_plain_characters() {
         assert_eq!(
             convert("a | ctrl-alt-@ | ctrl-alt-{ | ctrl-alt-ł | ctrl-alt-x"),
             ["a", "@", "{", "ł", "ctrl-alt-x"]
@@ -159,12 +161,12 @@ mod tests {
     }
 
     #[test]
-    fn alt_code_types_its_character() {
+    fn alt_code_input_becomes_a_key_press() {
         assert_eq!(convert("^ñ | ^´ | +é ^e"), ["ñ", "é"]);
     }
 
     #[test]
-    fn fast_keys_are_one_paste() {
+    fn rapid_key_presses_become_one_paste() {
         assert_eq!(convert("q y enter ^ñ tab ctrl-alt-@ | j"), [r#"Paste("qy\rñ\t@")"#, "j"]);
         assert_eq!(convert("a b ctrl-s"), [r#"Paste("ab")"#, "ctrl-s"]);
     }

@@ -16,7 +16,7 @@ pub enum Graphics {
     Sixel,
     /// The inline images of `iTerm2`.
     Iterm2,
-    /// Coloured half blocks, with two pixels in each cell.
+    /// Coloured half-block characters (`▀`), which show two pixels in each terminal cell.
     #[default]
     Blocks,
     /// No pictures.
@@ -54,15 +54,16 @@ impl Graphics {
             "" if ["iTerm.app", "WezTerm", "mintty"].contains(&program.as_str()) => Self::Iterm2,
             "" if variable("LC_TERMINAL") == "iTerm2" || is_set("KONSOLE_VERSION") => Self::Iterm2,
             "" if term_is(&["foot", "mlterm", "contour"]) => Self::Sixel,
-            // Half blocks need 24-bit colours.
+            // Pictures made of half-block characters need 24-bit colour. Without `COLORTERM`, assume that Apple's
+            // Terminal lacks it.
             "" if program == "Apple_Terminal" && !is_set("COLORTERM") => Self::Off,
             "" | "blocks" => Self::Blocks,
             other => return Err(format!("LECTERN_PICTURES is `{other}`; write kitty, sixel, iterm2, blocks or off")),
         })
     }
 
-    /// Returns the graphics mode to use while a dialog is open. Falls back to half blocks, because a terminal doesn't
-    /// restore the pixels that a dialog covered.
+    /// Returns the graphics mode to use while a dialog is open. Falls back to half-block characters, because a terminal
+    /// doesn't restore the pixels that a dialog covered.
     #[must_use]
     pub(crate) fn under_dialog(self) -> Self {
         if self == Self::Off { Self::Off } else { Self::Blocks }
@@ -79,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_terminals() {
+    fn graphics_mode_is_detected_from_environment() {
         assert_eq!(detect(&[("TERM", "xterm-kitty")], true), Ok(Graphics::Kitty));
         assert_eq!(detect(&[("TERM", "xterm-kitty")], false), Ok(Graphics::Off));
         assert_eq!(detect(&[("TERM", "foot")], true), Ok(Graphics::Sixel));
@@ -88,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn variable_overrides_detection() {
+    fn lectern_pictures_variable_overrides_detected_mode() {
         assert_eq!(detect(&[("TERM", "xterm"), ("LECTERN_PICTURES", "sixel")], true), Ok(Graphics::Sixel));
         assert!(detect(&[("LECTERN_PICTURES", "yes")], true).unwrap_err().contains("`yes`"));
     }

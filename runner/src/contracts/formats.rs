@@ -1,6 +1,7 @@
-//! Converts the texts of a result to plain text, which is all that Lectern's programs show.
+//! Converts an autograder's formatted output, such as HTML, to plain text. Lectern's programs can only show plain text.
 
-/// Converts a text in one of Gradescope's formats. Returns `None` if the format is already readable, as Markdown is.
+/// Converts `text` from one of Gradescope's output formats to plain text. Returns `None` if the format is already
+/// readable, as Markdown is.
 pub fn to_plain(text: &str, format: &str) -> Option<String> {
     match format {
         "html" => Some(lectern_items::html_to_text(text, false)),
@@ -18,7 +19,7 @@ pub fn without_escapes(text: &str) -> String {
         let after = |text: &str, is_last: fn(char) -> bool| text.find(is_last).map(|at| at + 1);
         let end = match piece.chars().next() {
             Some('[') => after(&piece[1..], |c| ('@'..='~').contains(&c)).map(|end| end + 1),
-            // A title or link ends with a bell, or with the next escape.
+            // `ESC ]` starts a window title or a hyperlink. The sequence ends at a BEL character, or at the next ESC.
             Some(']') => after(piece, |c| c == '\u{7}').or(Some(piece.len())),
             _ => after(piece, |c| ('0'..='~').contains(&c)).filter(|end| *end <= 2),
         };
@@ -32,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn removes_escape_sequences() {
+    fn terminal_escape_sequences_are_removed() {
         assert_eq!(without_escapes("[\u{1b}[1;31mERROR\u{1b}(B\u{1b}[m] é\u{1b}"), "[ERROR] é");
         assert_eq!(without_escapes("\u{1b}]8;;http://a\u{1b}\\link\u{1b}]8;;\u{7}!"), "link!");
     }

@@ -1,7 +1,8 @@
 //! Fills the caches of pip, npm, Maven, Gradle and cargo, by running the tests with network access.
 //!
-//! Those runs contain the instructor's solution, so their file systems are thrown away. Before that, `collect.sh` packs
-//! the downloaded packages. Only these packages become a layer of the environment.
+//! These test runs use the instructor's solution, which students must not see, so their file systems are thrown away.
+//! Before that, `collect.sh` saves the downloaded packages in a tar archive. Only these packages are added to the
+//! environment in which submissions are tested.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -18,7 +19,7 @@ use crate::sandbox::Mount;
 use crate::tools::missed_download;
 use crate::{Bundle, Limits, Runner, Work, truncate_middle};
 
-/// The folder in the sandbox that receives the packed downloads.
+/// The folder in the sandbox that receives the tar archives of downloaded packages.
 pub(crate) const SHARED_FOLDER: &str = "/run/lectern/downloads";
 /// Stands in for `apt` and `apt-get` in a run without network access.
 pub(crate) const OFFLINE_APT: &str = include_str!("apt.sh");
@@ -31,12 +32,14 @@ pub(super) const VARIABLES: [(&str, &str); 6] = [
     ("npm_config_update_notifier", "false"),
     ("CARGO_NET_OFFLINE", "true"),
 ];
-/// How long the tests may run on one sample.
+/// How long the tests may run on one sample submission, such as the instructor's solution.
 const TESTS_TIMEOUT: Duration = Duration::from_mins(15);
-/// How long one sample may take, including the downloads that the tests didn't reach.
+/// The time limit for one sample submission, including the time to download packages that the tests didn't get far
+/// enough to request.
 const SAMPLE_TIMEOUT: Duration = Duration::from_mins(40);
 
-/// Adds the layer with the caches to an environment. Fails if the tests then still miss a download.
+/// Runs the tests on `samples` with network access, and adds the packages that they download to `environment` as a file
+/// system layer. Fails if a package is still missing when the tests then run offline.
 pub(super) fn fill(runner: &Runner, bundle: &Bundle, environment: &Environment, samples: &[PathBuf]) -> Result<()> {
     let state = runner.state();
     let (shared, empty) = (state.create_scratch()?, state.create_scratch()?);

@@ -14,7 +14,7 @@ pub(super) enum SearchTerm {
         /// The unstemmed word. Only set if the user may still be typing the word, which then also matches as a prefix.
         prefix: Option<String>,
     },
-    /// Consecutive unstemmed words, either from a quotation or from a script that is written without spaces.
+    /// Consecutive unstemmed words. They come from quoted text, or from a language without spaces, such as Chinese.
     Phrase(Vec<String>),
 }
 
@@ -60,8 +60,8 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
             open_phrase = Some((quote_index, end));
         } else if !has_content_word || words::classify(&word) != WordKind::Grammar {
             let long_enough = word.chars().count() >= MIN_PREFIX_CHARS;
-            // Stem the original text rather than the normalized word, as the index does. For example, `½` is one word,
-            // but its normalized form would be split into two words.
+            // Stem the original text rather than the normalized word, as the search index does. For example, `½` is one
+            // word, but its normalized form would be split into two words.
             let stem = words::stem(&query[start..end]);
             let prefix = (unfinished == Some(start) && long_enough).then_some(word);
             terms.push(SearchTerm::Word { stem, prefix });
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn parses_stems_and_trailing_prefix() {
+    fn words_are_stemmed_and_last_word_is_a_prefix() {
         assert_eq!(parse_query("the loops of recu"), [word("loop"), partial_word("recu", "recu")]);
         assert_eq!(parse_query("loops loop "), [word("loop")]);
         assert_eq!(

@@ -1,4 +1,4 @@
-//! Reads scores by criterion, from columns that are named after the criteria of a rubric.
+//! Imports a separate score for each criterion of a rubric, from columns that are named after the criteria.
 
 use lectern_table::{Line, Number};
 
@@ -23,9 +23,9 @@ pub struct Criterion {
 pub struct CriterionScores {
     /// The line number in the file.
     pub line: u64,
-    /// The account's id, or the student's anonymous number.
+    /// The student's account id or, in anonymous grading, the number that stands for the student.
     pub student_id: String,
-    /// The username, or the student's anonymous number.
+    /// The student's username or, in anonymous grading, the number that stands for the student.
     pub username: String,
     /// The criteria's keys and scores, in ten-thousandths of a point.
     pub scores: Vec<(String, i64)>,
@@ -34,8 +34,8 @@ pub struct CriterionScores {
 impl Reader<'_> {
     /// Reads a row's scores by criterion. Returns false if the row's total must be imported instead.
     ///
-    /// If the row has a total, the criterion scores are only used if they are complete and add up to that total. They
-    /// may not: Gradescope's totals, for example, include adjustments that belong to no question.
+    /// If the row has a total, the criterion scores are only used if they are complete and add up to that total. The
+    /// sum can differ: for example, Gradescope's totals include adjustments that belong to no question.
     pub(super) fn read_criteria(&mut self, columns: &Columns, row: &Line, student_id: &str) -> bool {
         if columns.criteria.is_empty() {
             return false;

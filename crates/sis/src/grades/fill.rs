@@ -1,6 +1,7 @@
-//! Fills scores into another system's own export, so that the system can import them.
+//! Writes Lectern's scores into a gradebook file exported from Canvas or Moodle, so that the file can be imported there
+//! again.
 //!
-//! Only the cells of scores change, because the importers depend on everything else:
+//! Only the score cells change, because Canvas and Moodle rely on the rest of the file:
 //!
 //! - Canvas (`lib/gradebook_importer.rb`) finds assignments by the id in `Title (123)`, and students by its own ids. It
 //!   reads `EX` as excused, and sets an assignment's points from the row `Points Possible`.
@@ -19,7 +20,7 @@ use super::rows::has_student;
 use super::{Assignment, Course, Eligibility, Reader};
 use crate::files::{File, FileError, Note};
 
-/// The maximum number of names in one note.
+/// The maximum number of usernames listed in the warning about students who are missing from the file.
 const MAX_NAMES: usize = 10;
 /// Canvas's importer skips a column if its header contains one of these.
 const CANVAS_TOTALS: [&str; 8] = [
@@ -42,7 +43,7 @@ pub enum Score {
     Excused,
 }
 
-/// Another system's export with Lectern's scores.
+/// A gradebook file exported from Canvas or Moodle, with Lectern's scores filled in.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Filled {
     /// The file's rows, from its first non-empty row.
@@ -61,12 +62,13 @@ pub struct Filled {
 struct Target<'a> {
     column: usize,
     assignment: &'a Assignment,
-    /// The column with each row's points possible, as in Moodle's grading worksheet.
+    /// The column that holds the assignment's maximum score, if the file repeats it in every row. Moodle's grading
+    /// worksheet does that.
     possible_column: Option<usize>,
 }
 
 /// Fills `scores` into `file`. The scores are keyed by assignment short name and user id. If `only` is given, fills in
-/// that assignment alone, which may use a generic column such as `Grade`.
+/// that assignment alone. Its column may then have a generic header such as `Grade`.
 pub fn fill_grades(
     file: &File,
     course: &Course,
@@ -149,7 +151,8 @@ impl<'a> Reader<'a> {
         targets
     }
 
-    /// Returns the text for a score's cell, or `None` if the other system can't take the score.
+    /// Returns the text for a score's cell. Returns `None` if the file can't hold the score, e.g. "excused" in a Moodle
+    /// file.
     fn cell(
         &mut self,
         score: Score,

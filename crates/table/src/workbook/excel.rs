@@ -1,4 +1,4 @@
-//! Reads Excel's formats with calamine.
+//! Reads `.xlsx` and `.xls` files with the `calamine` crate.
 
 use std::io::Cursor;
 
@@ -12,7 +12,7 @@ use super::{Sheets, bool_text, damaged, number_text, percent_text};
 use crate::TableError;
 use crate::size::MAX_CELLS;
 
-/// The longest number format that is interpreted. Excel allows 255 characters.
+/// A cell's number format, such as `0.00%`, is ignored if it is longer than this. Excel allows 255 characters.
 const MAX_FORMAT_BYTES: usize = 255;
 
 /// Reads an `.xlsx` file cell by cell. Reading a whole range would allocate every empty cell up to the last used one.

@@ -31,7 +31,7 @@ enum Format {
 
 impl Format {
     fn detect(bytes: &[u8]) -> Option<Self> {
-        // An encrypted `.xlsx` file has the same container as an `.xls` file.
+        // These magic bytes start an `.xls` file, but also an encrypted `.xlsx` file. `read_xls` tells the two apart.
         if bytes.starts_with(&[0xd0, 0xcf, 0x11, 0xe0]) {
             return Some(Self::Xls);
         }
@@ -56,7 +56,8 @@ impl Format {
     }
 }
 
-/// Returns true if the file is a workbook. `.xlsx` and `.ods` files are also valid zip files.
+/// Returns true if the file is a workbook. Use this to tell `.xlsx` and `.ods` files from ordinary zip archives, which
+/// start with the same bytes.
 pub fn is_workbook(bytes: &[u8]) -> bool {
     Format::detect(bytes).is_some()
 }
@@ -79,7 +80,8 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Option<Vec<Table>>, TableError> {
     Ok(Some(sheets.finished))
 }
 
-/// Unpacks every file to measure it, because the sizes that a zip file declares can be wrong.
+/// Fails if a zip archive is too large when unpacked. Unpacks every file to measure it, because the sizes that the
+/// archive declares can be wrong.
 fn check_unpacked_size(bytes: &[u8]) -> Result<(), TableError> {
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
     let mut remaining = MAX_UNPACKED_BYTES as u64;
@@ -108,7 +110,7 @@ struct Sheets {
 
 impl Sheets {
     /// Sets a cell of the current sheet. Positions count from 0. Blank cells are ignored, because spreadsheets often
-    /// format a million rows that hold nothing.
+    /// contain a million empty rows that only have formatting.
     fn set(&mut self, row: usize, column: usize, text: &str) -> Result<(), TableError> {
         if text.trim().is_empty() {
             return Ok(());

@@ -143,7 +143,7 @@ fn attribute(tag: &BytesStart<'_>, name: &str) -> String {
     found.and_then(|found| Some(found.normalized_value(XmlVersion::Implicit1_0).ok()?.into_owned())).unwrap_or_default()
 }
 
-/// Returns a number of repetitions, which is 1 by default.
+/// Reads a repeat count from an attribute such as `table:number-rows-repeated`. Defaults to 1.
 fn count(tag: &BytesStart<'_>, name: &str) -> usize {
     attribute(tag, name).parse().unwrap_or(1)
 }

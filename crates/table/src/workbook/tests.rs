@@ -7,7 +7,7 @@ use zip::write::SimpleFileOptions;
 use super::*;
 use crate::{NumberFormat, is_truncated_id};
 
-/// Returns each row as its number and its cells, separated by bars.
+/// Parses a workbook, and formats each row as its row number followed by its cells, such as `3 a|b`.
 fn rows(bytes: &[u8]) -> Vec<String> {
     let lines = Table::open(bytes).unwrap().lines();
     lines.iter().map(|line| format!("{} {}", line.line, line.cells.join("|"))).collect()
@@ -35,7 +35,7 @@ fn repeated_cell(rows: u64, columns: u64, text: &str) -> Vec<u8> {
 }
 
 #[test]
-fn reads_xlsx_values() {
+fn xlsx_cells_are_converted_to_text() {
     let mut workbook = Workbook::new();
     let sheet = workbook.add_worksheet();
     let style = |format: &str| Style::new().set_num_format(format);
@@ -62,12 +62,12 @@ fn skips_hidden_and_empty_sheets() {
 }
 
 #[test]
-fn reads_xls() {
+fn xls_cells_are_converted_to_text() {
     assert_eq!(rows(include_bytes!("class.xls")), ["2 |student|hw1|day", "3 |Zoë|8.5|2026-02-01", "4 |007|010|85%"]);
 }
 
 #[test]
-fn reads_ods_values() {
+fn ods_cells_are_converted_to_text() {
     let content = r#"
         <style:style style:name="off"><style:table-properties table:display="false"/></style:style>
         <table:table table:style-name="off"><table:table-row>
@@ -93,7 +93,7 @@ fn reads_ods_values() {
 }
 
 #[test]
-fn enforces_size_limits() {
+fn repeated_cells_cannot_exceed_size_limits() {
     assert_eq!(Table::open(&repeated_cell(u64::MAX, 1, "x")), Err(TableError::TooManyRows));
     assert_eq!(Table::open(&repeated_cell(1, u64::MAX, "x")), Err(TableError::TooManyCells));
     assert_eq!(Table::open(&repeated_cell(1000, 1, &"x".repeat(100_000))), Err(TableError::TooLarge));
@@ -101,7 +101,7 @@ fn enforces_size_limits() {
 }
 
 #[test]
-fn reports_password_and_damage() {
+fn encrypted_or_damaged_workbook_is_an_error() {
     let media_type = ("mimetype", "application/vnd.oasis.opendocument.spreadsheet");
     let encrypted = zip(&[media_type, ("META-INF/manifest.xml", "<manifest:encryption-data/>")]);
     assert_eq!(Table::open(&encrypted), Err(TableError::Password));

@@ -17,7 +17,7 @@ const FORMAT: u16 = 0x041e;
 /// The number formats of a workbook's numeric cells.
 #[derive(Default)]
 pub(super) struct XlsFormats {
-    /// Format codes by format id.
+    /// Maps a format id to its format code, such as `0.00%`.
     codes: BTreeMap<u16, String>,
     /// The format id of each cell style.
     styles: Vec<u16>,
@@ -26,10 +26,11 @@ pub(super) struct XlsFormats {
 }
 
 impl XlsFormats {
-    /// Reads the formats. Returns none if the file is malformed.
+    /// Reads the number formats of an `.xls` file. Never fails: the parts of the file that are malformed yield no
+    /// formats.
     pub(super) fn read(bytes: &[u8]) -> Self {
         let mut formats = Self::default();
-        // The built-in percent formats are not stored.
+        // Format ids 9 and 10 are Excel's built-in percent formats, so the file doesn't define them.
         formats.codes.extend([(9, "0%".to_owned()), (10, "0.00%".to_owned())]);
         let Some((stream, is_excel_95)) = workbook_stream(bytes) else { return formats };
         // The index of each sheet, by the offset of its first record.
@@ -79,7 +80,7 @@ fn workbook_stream(bytes: &[u8]) -> Option<(Vec<u8>, bool)> {
     let stream = file.open_stream("Workbook").or_else(|_| file.open_stream("Book")).ok()?;
     let mut records = Vec::new();
     stream.take(bytes.len() as u64).read_to_end(&mut records).ok()?;
-    // The first record holds the version.
+    // The first record holds the version of the file format.
     let is_excel_95 = u16_at(&records, 4) == Some(0x0500);
     Some((records, is_excel_95))
 }

@@ -20,7 +20,7 @@ use crate::widgets::{Outcome, markdown};
 
 /// The finder's width and height, if the terminal is large enough.
 const MAX_SIZE: (u16, u16) = (180, 40);
-/// The minimum height for a preview below the results.
+/// If the preview doesn't fit beside the results, it goes below them, provided that the finder has this many rows.
 const MIN_STACKED_HEIGHT: u16 = 15;
 /// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.
 const MAX_PREVIEW_LINES: usize = 60;
@@ -32,11 +32,11 @@ pub(super) struct Finder {
     /// The indexes of the items that match the query, best first.
     matches: Vec<usize>,
     cursor: Cursor,
-    /// The place that the program was last told about with [`Program::place_selected`].
+    /// The last argument passed to [`Program::place_selected`]. Prevents reporting the same selection twice.
     announced: Option<Place>,
 }
 
-/// The action or destination behind an item.
+/// The action to run or the destination to open when the user chooses an item.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Choice {
     Action(&'static Action),
@@ -55,13 +55,13 @@ pub(super) enum KeyOutcome {
 #[derive(Debug)]
 pub(super) struct Item {
     choice: Choice,
-    /// The place's title, or the action's label.
+    /// The row's main text: a destination's title, or an action's label.
     title: String,
-    /// The place's name, or the action's help.
+    /// The dimmed text after the title: a destination's name, such as `cs101/hw1`, or an action's help text.
     detail: String,
-    /// The place's kind, or the action's key.
+    /// The text at the right edge: a destination's kind, such as `assignment`, or an action's key binding.
     hint: String,
-    /// The [folded](text::folded) title, name and keywords.
+    /// The title, name and keywords that queries are matched against, in lower case and without accents.
     folded: [String; 3],
 }
 
@@ -96,7 +96,8 @@ impl Item {
         }
     }
 
-    /// Ranks the item for a folded query. The last segment of a name, such as `hw2` of `cs101/hw2`, counts as the name.
+    /// Returns how well the item matches `query`, which must be in lower case and without accents. The last segment of
+    /// a name also counts as the name, so `hw2` is an exact match for `cs101/hw2`.
     fn rank(&self, query: &str) -> Option<Rank> {
         let [title, name, keywords] = self.folded.each_ref().map(String::as_str);
         let names = [title, name, name.rsplit('/').next().unwrap_or(name)];
@@ -259,20 +260,21 @@ fn highlighted(label: &str, query: &str, style: Style, ctx: &RenderContext) -> V
 }
 
 impl<P: Program> App<P> {
-    /// Returns the screen's available actions, then the places, then the navigation actions. Navigation comes last
-    /// because users already know those keys.
+    /// Returns the finder's items: first the current screen's available actions, then destinations such as courses,
+    /// then navigation actions such as scrolling. Navigation comes last because users already know those keys.
     pub(super) fn finder_items(&self) -> Vec<Item> {
         let Some(layer) = self.layers.last() else { return Vec::new() };
         let scope = layer.screen.scope();
         let to_item = |action: &'static Action| Item::action(action, self.keymap.display_key(scope, action));
-        // Actions that share their help text, such as those on the digit keys, would look like duplicates.
+        // Leave out actions that have identical help text, such as those on the digit keys. They would look like
+        // duplicates.
         let is_unique = |action: &Action| scope.actions().filter(|it| it.help == action.help).count() == 1;
         let (moves, others): (Vec<&'static Action>, Vec<&'static Action>) = scope
             .actions()
             .filter(|action| **action != PALETTE && is_unique(action) && self.disabled(action).is_none())
             .partition(|action| NAVIGATION_ACTIONS.contains(action));
         let mut places = P::places(&self.model);
-        // Several courses can have an `hw1`, so the places of the open course come first.
+        // Several courses can have an `hw1`, so list the destinations in the open course first.
         let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
         places.sort_by_cached_key(|place| {
             !titles.iter().any(|title| title.split('/').next() == place.name.split('/').next())
@@ -283,7 +285,8 @@ impl<P: Program> App<P> {
         others.into_iter().map(to_item).chain(places).chain(moves.into_iter().map(to_item)).collect()
     }
 
-    /// Updates an open finder after an input, and tells the program if another place is now selected.
+    /// Refreshes the open finder's items if there is new data. Calls `Program::place_selected` if the selection has
+    /// moved to another destination.
     pub(super) fn sync_finder(&mut self, has_new_data: bool) {
         let items = (has_new_data && matches!(self.overlay, Some(Overlay::Finder(_)))).then(|| self.finder_items());
         let Some(Overlay::Finder(finder)) = &mut self.overlay else { return };
@@ -366,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn finds_by_name_title_or_keyword() {
+    fn query_matches_name_title_or_keyword() {
         for (query, title) in [
             ("hw1", "Minutes and hours"),
             ("cs101", "Introduction"),
@@ -387,7 +390,7 @@ mod tests {
     }
 
     #[test]
-    fn selection_survives_new_items() {
+    fn selected_item_stays_selected_when_items_are_added() {
         let mut finder = Finder::new(items().split_off(3));
         finder.cursor.move_by(2, finder.matches.len());
         finder.set_items(items());
@@ -395,7 +398,7 @@ mod tests {
     }
 
     #[test]
-    fn highlights_overlapping_words() {
+    fn overlapping_query_words_are_highlighted_once() {
         let ctx = RenderContext::new(ThemeName::Dark, false);
         let spans = highlighted("Ünit Notes", "OTES note", ctx.theme.text, &ctx);
         let marked: String = spans.iter().filter(|it| it.style == ctx.theme.accent).map(|it| &*it.content).collect();

@@ -1,4 +1,4 @@
-//! Interprets one node's status response for students and staff.
+//! Turns a node's status response into a summary of the cluster's health that students and staff can understand.
 
 use lectern_client::StatusSample;
 use lectern_proto::v1::{MemberStanding, NodeRole, NodeStatus};
@@ -79,7 +79,7 @@ impl Health {
         Self { servers: sample.status.nodes.iter().map(|node| server(node, sample)).collect() }
     }
 
-    /// Returns the same servers, with unknown roles.
+    /// Returns a copy in which every server's role is unknown. Used when no server answers.
     pub(crate) fn offline(&self) -> Self {
         Self { servers: self.servers.iter().map(|server| Server { role: Role::Unknown, ..*server }).collect() }
     }
@@ -100,7 +100,7 @@ impl Health {
         self.servers.iter().filter(|server| server.votes).count()
     }
 
-    /// Returns how many voters must store a change.
+    /// Returns how many voters must store a change before it is committed.
     pub(crate) fn majority(&self) -> usize {
         self.voters() / 2 + 1
     }

@@ -23,10 +23,10 @@ pub(crate) struct Event {
     pub(crate) message: String,
 }
 
-/// The cluster's current health and its last few minutes.
+/// The cluster's current health, and its events and metrics from the last few minutes.
 #[derive(Debug, Default)]
 pub(crate) struct History {
-    /// `None` until the first poll has finished.
+    /// The cluster's health according to the latest status poll. `None` until the first poll has finished.
     pub(crate) health: Option<Health>,
     /// The events, oldest first.
     pub(crate) events: Vec<Event>,
@@ -38,7 +38,7 @@ pub(crate) struct History {
     pub(crate) writes: Rate,
     /// The leader's median time to commit a write, in microseconds.
     pub(crate) commits: Series,
-    /// The round-trip times of the polls, in microseconds.
+    /// The round-trip times of the status requests, in microseconds.
     pub(crate) round_trips: Series,
     cluster_id: String,
     /// The highest commit index seen. A later poll may report a lower index, if a follower answers it.
@@ -115,13 +115,15 @@ impl History {
         }
     }
 
-    /// Logs the elections that the answering node has witnessed, including those before this program started.
+    /// Adds an event for each new election that the status response reports, including elections from before this
+    /// program started.
     fn record_elections(&mut self, sample: &StatusSample, now_ms: i64) {
         let status = &sample.status;
         let changes = &status.leadership_changes;
         let has_leader = |change: &LeadershipChange| change.leader_id != 0;
         for (at, change) in changes.iter().enumerate().filter(|(_, change)| has_leader(change)) {
-            // Skip the first leader in the list, which may have been elected long before the node started.
+            // Don't report an election for the first leader that the node saw. That leader may have been elected long
+            // before the node started.
             let Some(previous) = changes[..at].iter().rposition(has_leader) else { continue };
             if change.term <= self.elected_term.max(changes[previous].term) {
                 continue;

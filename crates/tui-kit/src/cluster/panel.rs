@@ -14,22 +14,24 @@ use crate::widgets::timeline;
 /// The panel docks at the right if that leaves at least this many columns for the screen. Otherwise it docks at the
 /// bottom.
 const MIN_SCREEN_WIDTH: u16 = 80;
-/// The rows that a screen has in the smallest supported terminal.
+/// The panel leaves at least this many rows for the current screen. That is a screen's height in the smallest supported
+/// terminal.
 const MIN_SCREEN_HEIGHT: u16 = 7;
-/// The smallest and largest width of the panel at the right.
+/// The smallest and largest width of the panel when it is docked at the right.
 const SIDE_WIDTH: (u16, u16) = (40, 56);
-/// The panel at the right needs this many rows.
+/// The panel only docks at the right if at least this many rows are available.
 const MIN_SIDE_HEIGHT: u16 = 20;
-/// The smallest and largest height of the panel at the bottom, if the screen can spare the rows.
+/// The smallest and largest height of the panel when it is docked at the bottom, if the screen can spare the rows.
 const BOTTOM_HEIGHT: (u16, u16) = (9, 13);
-/// The panel at the bottom needs this many columns to show graphs.
+/// When docked at the bottom, the panel needs this many columns to show graphs.
 const MIN_WIDTH_FOR_GRAPHS: u16 = 76;
 /// The width of the text before a timeline, such as `● 2 catching up `.
 const LABEL_WIDTH: u16 = 16;
 
-/// Splits the body of the frame into the screen's area and the panel's. The panel's area may be empty.
+/// Divides `body` between the current screen and the cluster panel, and returns their areas in that order. The panel's
+/// area may be empty.
 pub(crate) fn split(body: Rect, plain: bool) -> (Rect, Rect) {
-    // A screen reader reads whole rows, so plain mode never puts two things side by side.
+    // Plain mode is for screen readers, which read whole rows. It therefore never puts the panel beside the screen.
     if !plain && body.width >= MIN_SCREEN_WIDTH + SIDE_WIDTH.0 && body.height >= MIN_SIDE_HEIGHT {
         let width = (body.width / 3).clamp(SIDE_WIDTH.0, SIDE_WIDTH.1);
         let screen = Rect { width: body.width - width, ..body };

@@ -1,7 +1,7 @@
 //! Polls the cluster's status for the dashboard.
 //!
 //! Every running program polls, so polling must be cheap. A poll is a single call on an existing connection, and polls
-//! are infrequent unless the panel is open.
+//! are infrequent unless the user has opened the cluster panel.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
@@ -12,23 +12,24 @@ use tokio::time::sleep;
 
 use crate::program::{Feed, Incoming, Program};
 
-/// The average time between polls while the panel is closed. At this rate, 10,000 programs make 500 calls a second,
-/// spread over all nodes.
+/// The average time between polls while the cluster panel is closed. At this rate, 10,000 programs make 500 calls a
+/// second, spread over all nodes.
 const HEADER_INTERVAL: Duration = Duration::from_secs(20);
-/// The average pause while the panel is closed and there is no leader.
+/// The average time between polls while the cluster panel is closed and there is no leader.
 const OUTAGE_INTERVAL: Duration = Duration::from_secs(8);
-/// The average pause after the connection breaks or recovers.
+/// The average delay before the next poll when the connection to the cluster breaks or recovers.
 const LINK_CHANGE_DELAY: Duration = Duration::from_secs(2);
-/// The shortest pause while the panel is open.
+/// The minimum time between polls while the cluster panel is open.
 const PANEL_INTERVAL: Duration = Duration::from_millis(800);
-/// The average pause while the panel is open and there is no leader. Each such poll asks all nodes.
+/// The average time between polls while the cluster panel is open and there is no leader. Each such poll asks all
+/// nodes.
 const PANEL_OUTAGE_INTERVAL: Duration = Duration::from_millis(2_500);
 /// While the panel is open, the time between polls is this multiple of the last round-trip time. Polling therefore
 /// slows down when the leader is busy.
 const ROUND_TRIPS_PER_PAUSE: u32 = 10;
 
-/// Polls until the program ends, and sends each result to the app. If no cluster is configured yet, starts after the
-/// program's first call.
+/// Polls until the program ends, and sends each result to the app. If no cluster is configured yet, waits until another
+/// request has connected to one.
 pub(crate) async fn run<P: Program>(
     client: Client,
     is_configured: bool,

@@ -23,7 +23,8 @@ fn change(at_ms: i64, term: u64, leader_id: u64) -> LeadershipChange {
     LeadershipChange { at_ms, term, leader_id, ..LeadershipChange::default() }
 }
 
-/// Returns the status at `second` of a cluster whose leader, node 1, is down from second 40 to second 54.
+/// Simulates a failover, and returns the cluster's status at the given `second`. Node 1, the initial leader, is down
+/// from second 40 to second 54.
 fn during_failover(second: i64) -> StatusSample {
     let (leader, term) = if second < 40 { (1, 1) } else { (2, 2) };
     let mut sample = cluster_status(3, leader, if (40..54).contains(&second) { &[1] } else { &[] });
@@ -73,7 +74,7 @@ fn learners_do_not_raise_failure_tolerance() {
     assert_eq!(health.servers[4].role, Role::Spare);
 }
 
-/// A frozen process keeps its connections open, so an open connection doesn't prove that a server is up.
+/// A hung process keeps its connections open, so an open connection doesn't prove that a server is up.
 #[test]
 fn silent_server_is_down() {
     let mut sample = cluster_status(3, 1, &[]);
@@ -99,7 +100,7 @@ fn failover_is_logged_once_in_order() {
 }
 
 #[test]
-fn lists_election_from_before_first_poll() {
+fn history_includes_election_from_before_first_poll() {
     let mut history = History::default();
     history.record(Some(&during_failover(60)), 500_000);
     assert_eq!(messages(&history), ["Server 2 elected in 140 ms."]);
@@ -107,7 +108,7 @@ fn lists_election_from_before_first_poll() {
 }
 
 #[test]
-fn restarted_node_reports_no_election() {
+fn rediscovering_same_leader_is_not_an_election() {
     let (mut history, mut sample) = (History::default(), cluster_status(3, 2, &[]));
     sample.status.leadership_changes = vec![change(10, 1, 0), change(20, 1, 2), change(30, 1, 0), change(40, 1, 2)];
     history.record(Some(&sample), 1_000);
@@ -116,7 +117,7 @@ fn restarted_node_reports_no_election() {
 
 /// If no server answers, the user's own network may be at fault.
 #[test]
-fn failed_poll_marks_no_server_down() {
+fn failed_poll_does_not_mark_servers_as_down() {
     let mut history = history_until(10);
     history.record(None, 14_000);
     assert_eq!(history.roles[&2].last(), None);
@@ -142,7 +143,7 @@ fn new_cluster_id_resets_history() {
 }
 
 #[test]
-fn polls_rarely_unless_panel_is_open() {
+fn status_is_polled_rarely_unless_panel_is_open() {
     let mut sample = cluster_status(3, 1, &[]);
     assert!(pause_after(Some(&sample), false) >= Duration::from_secs(10));
     assert!(pause_after(Some(&sample), true) <= Duration::from_secs(1));
@@ -152,7 +153,7 @@ fn polls_rarely_unless_panel_is_open() {
 }
 
 #[test]
-fn panel_matches_snapshots() {
+fn each_panel_layout_matches_its_snapshot() {
     let history = history_until(60);
     insta::assert_snapshot!("panel_bottom", drawn(&history, (80, 21), false).trim_start_matches('\n'));
     insta::assert_snapshot!("panel_plain", drawn(&history, (80, 21), true).trim_start_matches('\n'));

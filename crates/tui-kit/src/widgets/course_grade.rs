@@ -10,7 +10,7 @@ use super::scroll::Scroll;
 use crate::render_context::Canvas;
 use crate::text;
 
-/// Draws an explanation at the given scroll position. Long lines wrap with a hanging indent.
+/// Draws the explanation of a course grade at the given scroll position. Long lines wrap with a hanging indent.
 pub fn view(explanation: &ExplainCourseGradeResponse, scroll: &Scroll, area: Rect, canvas: &mut Canvas<'_>) {
     let theme = canvas.ctx.theme;
     let mut lines: Vec<Line<'static>> = Vec::new();

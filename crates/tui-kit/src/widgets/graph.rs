@@ -9,7 +9,7 @@ use super::series::{BUCKET_MS, Series};
 use crate::render_context::Canvas;
 use crate::text;
 
-/// The smallest graph that gets a frame, as (columns, rows).
+/// A graph is only drawn with a border if its area is at least this large, as (columns, rows).
 const MIN_FRAMED_SIZE: (u16, u16) = (20, 4);
 /// The width of the vertical scale: a label such as `500 ms`, and the axis.
 const SCALE_WIDTH: u16 = 7;
@@ -26,7 +26,7 @@ pub enum Unit {
 /// A graph of the latest values of a series, with the newest at the right edge.
 #[derive(Clone, Copy, Debug)]
 pub struct Graph<'a> {
-    /// The title in the frame.
+    /// The title, shown in the graph's top border.
     pub title: &'a str,
     /// The values.
     pub series: &'a Series,
@@ -44,7 +44,7 @@ impl Graph<'_> {
 
     /// Like `view`, but a non-empty `note` replaces the highest value in the caption.
     ///
-    /// A small area gets a sparkline without a frame, and plain mode gets a sentence.
+    /// If `area` is small, draws only a sparkline. In plain mode (for screen readers), writes a sentence instead.
     pub fn view_with_note(&self, note: &str, area: Rect, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         if ctx.plain || area.width < MIN_FRAMED_SIZE.0 || area.height < MIN_FRAMED_SIZE.1 {
@@ -84,7 +84,8 @@ impl Graph<'_> {
         line
     }
 
-    /// Labels the top row, the bottom row and, if there is one, the middle row.
+    /// Draws the vertical axis, with labels at the top and the bottom. Also labels the middle, if it falls exactly on a
+    /// row and on a whole number.
     fn view_scale(&self, top: u64, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
         for row in area.rows() {
@@ -167,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn draws_frame_scale_and_time_axis() {
+    fn graph_has_border_and_both_axes() {
         let expected = [
             "╭ writes ────── 0/s, peak 18/s ╮",
             "│  20/s┤                     ▅ │",
@@ -179,14 +180,14 @@ mod tests {
     }
 
     #[test]
-    fn scale_is_a_round_number() {
+    fn vertical_axis_ends_at_a_round_number() {
         assert_eq!([0, 1, 3, 10, 11, 51, 4_200].map(round_up), [1, 1, 5, 10, 20, 100, 5_000]);
         assert_eq!(round_up(u64::MAX), u64::MAX);
         assert!(drawn(&[4_200], Unit::Microseconds, (32, 4)).contains("│  5 ms┤"));
     }
 
     #[test]
-    fn any_size_can_be_drawn() {
+    fn drawing_at_any_size_does_not_panic() {
         for size in (0..40).flat_map(|width| (0..7).map(move |height| (width, height))) {
             drawn(&[0, u64::MAX], Unit::Microseconds, size);
         }

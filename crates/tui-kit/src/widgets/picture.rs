@@ -24,7 +24,7 @@ use crate::render_context::Canvas;
 
 /// The size of a cell in pixels, if the terminal doesn't report it.
 const DEFAULT_CELL: Size = Size::new(10, 20);
-/// The rows that the title, the key bar and a caption take from the screen.
+/// The number of terminal rows that a picture must leave free for the title line, the key hints and a caption.
 const RESERVED_ROWS: u16 = 4;
 /// A zoomed page is at most this many columns wide.
 const MAX_ZOOMED_WIDTH: u16 = 130;
@@ -32,7 +32,7 @@ const MAX_ZOOMED_WIDTH: u16 = 130;
 /// The part of an image to show, and its size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Framing {
-    /// The whole image, small enough to stand between paragraphs.
+    /// The whole image, small enough to fit between paragraphs.
     Inline,
     /// The whole image, as large as the screen allows.
     Whole,
@@ -41,7 +41,7 @@ pub enum Framing {
     Strip(u32),
 }
 
-/// The terminal that pictures are prepared for.
+/// The terminal's size and graphics support, which determine how pictures are scaled and encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     /// The size in cells.
@@ -73,14 +73,14 @@ impl Window {
         Size::new(width.max(1), height.max(1))
     }
 
-    /// Returns the width in pixels to request from the server. It is rounded up, so that the server's cache also serves
-    /// windows of similar sizes.
+    /// Returns the image width to request from the server, in pixels. It is rounded up, so that terminals of similar
+    /// sizes request the same width and the server can reuse its cached image.
     pub fn source_width(self) -> u32 {
         (u32::from(self.bounds(Framing::Strip(0)).width) * u32::from(self.cell.width)).next_multiple_of(512)
     }
 }
 
-/// A decoded image, with the part that is shown. Clones share their data.
+/// A decoded image, together with its visible part, which is encoded for the terminal. Clones share their data.
 #[derive(Clone)]
 pub struct Picture(Arc<Prepared>);
 
@@ -95,7 +95,8 @@ struct Prepared {
 
 /// A picture in the form that is written to the terminal.
 struct Encoded {
-    /// `None` if the terminal has no graphics, or if encoding failed.
+    /// The picture encoded in the terminal's graphics protocol. `None` if the terminal has no such protocol, or if
+    /// encoding failed.
     pixels: Option<Protocol>,
     /// The picture drawn with half-block characters. Unlike `pixels`, this version can be cropped by scrolling or
     /// covered by a dialog.
@@ -109,7 +110,7 @@ impl Picture {
         Ok(Self::prepare(Arc::new(image), framing, window))
     }
 
-    /// Returns a picture of this image with a different framing, without decoding the image again.
+    /// Returns a copy that is cropped and scaled according to `framing`, without decoding the image again.
     #[must_use]
     pub fn reframe(&self, framing: Framing, window: Window) -> Self {
         Self::prepare(Arc::clone(&self.0.source), framing, window)

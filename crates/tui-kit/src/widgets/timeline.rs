@@ -5,8 +5,8 @@ use ratatui::text::{Line, Span};
 use super::series::Series;
 use crate::render_context::RenderContext;
 
-/// The value for a leader in a series of roles. A series keeps the maximum of each time bucket, and this is the highest
-/// value, so even a brief leadership shows up.
+/// Marks a node that is the leader. This must be the highest of the role values: a `Series` keeps only the maximum of
+/// each time bucket, and even a brief leadership should show up.
 pub const LEADER: u64 = 2;
 /// Marks a node that is up and is not the leader.
 pub const FOLLOWER: u64 = 1;
@@ -61,7 +61,7 @@ mod tests {
     use crate::widgets::series::BUCKET_MS;
 
     #[test]
-    fn shows_roles_and_outages() {
+    fn timeline_shows_roles_and_outages() {
         let mut roles = Series::default();
         for (bucket, role) in [(0, FOLLOWER), (1, LEADER), (2, LEADER), (3, DOWN), (5, FOLLOWER)] {
             roles.record(bucket * BUCKET_MS, role);

@@ -1,5 +1,5 @@
 //! Evaluates the common subset of GitHub Actions expressions: literals, properties, `!`, `==`, `!=`, `&&`, `||` and a
-//! few functions. Anything else is an error, so that no step runs with a guessed value.
+//! few functions. Anything else is an error, so that no workflow step runs with a guessed value.
 //!
 //! See <https://docs.github.com/en/actions/reference/workflows-and-actions/expressions>.
 
@@ -18,7 +18,7 @@ const MAX_TOKENS: usize = 200;
 const MAX_TEXT_BYTES: usize = 1 << 20;
 /// The functions that check a job's status. A condition that calls none of them implicitly requires `success()`.
 const STATUS_FUNCTIONS: [&str; 4] = ["success", "failure", "always", "cancelled"];
-/// The properties that are the same in every run, with the environment variables that hold them.
+/// The GitHub Actions properties that have a fixed value in Lectern, as (property, environment variable, value).
 pub const CONSTANTS: [(&str, &str, &str); 8] = [
     ("github.workspace", "GITHUB_WORKSPACE", WORKSPACE),
     ("github.actor", "GITHUB_ACTOR", "student"),
@@ -36,12 +36,12 @@ static TOKEN: LazyLock<Regex> =
 /// The state of a job that expressions can read.
 #[derive(Clone, Debug, Default)]
 pub struct Context {
-    /// The `env` context.
+    /// The environment variables, which expressions read as `env.NAME`.
     pub variables: BTreeMap<String, String>,
     /// The values of the `steps.*` and `matrix.*` properties. Each key is a full path in lower case, such as
     /// `matrix.os`.
     pub properties: BTreeMap<String, String>,
-    /// The ids of the steps that use an action, in lower case.
+    /// The lowercased ids of the workflow steps that call a GitHub action with `uses:`.
     pub action_ids: BTreeSet<String>,
     /// True if a step has failed.
     pub has_failed: bool,
@@ -62,7 +62,8 @@ impl Context {
         Ok(expanded + rest)
     }
 
-    /// Returns true if a step with this `if` runs. An empty condition is `success()`.
+    /// Evaluates a workflow step's `if` condition, and returns true if the step should run. An empty condition means
+    /// `success()`.
     pub fn allows(&self, condition: &str) -> Parsed<bool> {
         let condition = condition.trim();
         let condition = condition.strip_prefix("${{").and_then(|it| it.strip_suffix("}}")).unwrap_or(condition);
@@ -213,7 +214,8 @@ mod tests {
 
     use super::*;
 
-    /// Generates conditions without status functions, together with their truth values.
+    /// Generates random `if` conditions, each with its expected result. None calls a status function such as
+    /// `always()`.
     fn conditions() -> impl Strategy<Value = (String, bool)> {
         let text = r"([a'!&|() é]|always\(\)){0,4}"
             .prop_map(|text| (format!("'{}'", text.replace('\'', "''")), !text.is_empty()));
@@ -244,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn evaluates_conditions() {
+    fn step_conditions_take_earlier_failure_into_account() {
         let failed = Context { has_failed: true, ..Context::default() };
         for (condition, normally, after_failure) in [
             ("", true, false),
@@ -260,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn rejects_unsupported_expressions() {
+    fn unsupported_expressions_are_rejected() {
         assert_eq!(Context::default().expand("a ${{ env.X || 'it''s' }}"), Ok("a it's".into()));
         for expression in ["secrets.KEY", "hashFiles('a')", "1 <", "'", "(", "contains(", &"(".repeat(100_000)] {
             assert!(Context::default().allows(expression).is_err(), "{expression}");

@@ -1,4 +1,5 @@
-//! One test: an entry of `autograding.json`, or a step with the io, command or Python grader.
+//! Parses and runs one GitHub Classroom test. A test is either an entry of `autograding.json`, or a workflow step that
+//! uses one of GitHub's three grader actions (io, command or Python).
 //!
 //! - <https://github.com/education/autograding> (comparisons in `src/runner.ts`)
 //! - <https://github.com/classroom-resources/autograding-io-grader>, `-command-grader` and `-python-grader`
@@ -22,8 +23,9 @@ use crate::{Status, Test, parse_points};
 /// The path of pytest's report, relative to `/autograder`.
 const REPORT: &str = "results/pytest.xml";
 const MAX_REPORT_BYTES: u64 = 16 << 20;
-/// The Python grader's script. `$0` is the setup command, whose failure doesn't stop the tests. Without a `*_test.py`,
-/// pytest finds the tests itself. The report is deleted first, because a student's program could have planted one.
+/// The shell script that stands in for GitHub's Python grader action. `$0` is the setup command, whose failure doesn't
+/// stop the tests. If no file matches `*_test.py`, pytest finds the tests itself. Any existing pytest report is deleted
+/// first, because a student's program could have forged it.
 const PYTEST_SCRIPT: &str = r#"eval "$0"
 rm -rf /autograder/results/pytest.xml
 IFS='
@@ -32,7 +34,7 @@ set -f
 exec python3 -m pytest -s --junitxml=/autograder/results/pytest.xml $(find . -type f -name '*_test.py' | sort)"#;
 /// The fields of a test in `autograding.json`, in the order that `Grader::read` expects.
 const FIELDS: [&str; 7] = ["name", "setup", "run", "input", "output", "comparison", "points"];
-/// The inputs of the grader actions, in the same order.
+/// The names that GitHub's grader actions use for the settings in `FIELDS`, in the same order.
 const INPUTS: [&str; 7] =
     ["test-name", "setup-command", "command", "input", "expected-output", "comparison-method", "max-score"];
 
@@ -50,7 +52,7 @@ pub struct Grader {
     /// True if the timeout covers the setup and the test together. Otherwise each gets the full timeout.
     shares_timeout: bool,
     pub points: i64,
-    /// False if the workflow's reporter leaves this test out of the score.
+    /// False if the workflow's `autograding-grading-reporter` step, which adds up the score, leaves this test out.
     pub is_reported: bool,
 }
 
@@ -77,7 +79,7 @@ impl Grader {
         tests.iter().map(|test| Ok(Self { shares_timeout: true, ..Self::read(test, FIELDS, 1)? })).collect()
     }
 
-    /// Parses the inputs of a grader action.
+    /// Parses a test from the `with:` inputs of a workflow step that uses one of GitHub's grader actions.
     pub fn of_action(action: &str, step_name: &str, with: &Value) -> Parsed<Self> {
         let mut with = with.as_object().cloned().unwrap_or_default();
         // GitHub trims the whitespace around an action's inputs.
@@ -97,7 +99,8 @@ impl Grader {
         Self::read(&with.into(), INPUTS, 10)
     }
 
-    /// Parses a test from the given field names. `default_minutes` is the timeout to use if the test has none.
+    /// Parses a test whose settings have the names in `fields` (either `FIELDS` or `INPUTS`). `default_minutes` is the
+    /// timeout to use if the test has none.
     fn read(test: &Value, fields: [&str; 7], default_minutes: u64) -> Parsed<Self> {
         let [name, setup, run, input, output, comparison, score] = fields;
         let name = string_field(test, name)?;
@@ -162,7 +165,7 @@ impl Grader {
             .map_err(|error| format!("The expression `{}` can't be used: {error}", self.expected))
     }
 
-    /// Returns the result of this test if it failed with `output`.
+    /// Builds a failed result for this test, with `output` as the explanation.
     pub fn failed(&self, output: String) -> Vec<Test> {
         vec![Test::new(&*self.name, self.points, Status::Failed, output)]
     }
@@ -215,7 +218,8 @@ impl Grader {
             reports::junit_with(&String::from_utf8_lossy(&report.unwrap_or_default()), skipped, is_legacy)
         });
         let output = format!("{}{}", ended.output.text(), describe_failure(ended).unwrap_or_default());
-        // The report of an interrupted run omits the remaining tests, so the first ones would share all points.
+        // If pytest was interrupted, its report omits the tests that didn't run. Don't use such a report, or the tests
+        // that did run would share all the points.
         let is_interrupted = ended.code > 1 && !is_legacy;
         Ok(match tests {
             Ok(tests) if tests.is_empty() || is_interrupted => self.failed(output),
@@ -256,11 +260,14 @@ fn from_javascript(pattern: &str) -> String {
     while let Some(next) = chars.next() {
         match next {
             '\\' => match chars.next() {
-                // Rust has word boundaries with these names.
+                // `\<` and `\>` are literal characters in JavaScript but word boundaries in Rust, so drop the
+                // backslash.
                 Some(bracket @ ('<' | '>')) => rewritten.push(bracket),
                 escaped => rewritten.extend(std::iter::once(next).chain(escaped)),
             },
-            // Rust has nested classes and set operators. A class such as `[:digit:]` can only be meant as one.
+            // Inside a character class, these characters are literal in JavaScript. Escape them, because Rust uses them
+            // for nested classes and set operators. Leave `[:digit:]` and the like alone, since the author must have
+            // meant a POSIX class.
             '[' | '&' | '~' if in_class && !chars.as_str().starts_with(':') => rewritten.extend(['\\', next]),
             '[' if chars.as_str().starts_with("^]") => {
                 chars.nth(1);
@@ -282,7 +289,7 @@ pub fn shares(points: i64, count: usize) -> Vec<i64> {
     (0..count).map(|index| cumulative(index + 1) - cumulative(index)).collect()
 }
 
-/// Parses a timeout. Returns `None` if it is empty or 0.
+/// Parses a timeout given in minutes. Returns `None` if it is empty or 0.
 pub fn parse_minutes(text: &str) -> Parsed<Option<Duration>> {
     if matches!(text, "" | "0") {
         return Ok(None);
@@ -312,7 +319,7 @@ mod tests {
     }
 
     #[test]
-    fn error_names_the_bad_setting() {
+    fn error_message_identifies_the_invalid_setting() {
         assert!(comparing("fuzzy", "c").unwrap_err().contains("`fuzzy` is not a comparison"));
         assert!(comparing("regex", "(").unwrap().validate().unwrap_err().contains("test `a`"));
         assert!(Grader::of_list(r#"{"tests": [{"name": "a"}]}"#).unwrap_err().contains("test `a`: it has no command"));
@@ -328,14 +335,14 @@ mod tests {
     }
 
     #[test]
-    fn shares_add_up_to_total() {
+    fn evenly_split_points_add_up_to_total() {
         let shares = shares(1_000_000, 7);
         assert_eq!(shares.iter().sum::<i64>(), 1_000_000);
         assert!(shares.iter().all(|share| (142_857..=142_858).contains(share)));
     }
 
     #[test]
-    fn regex_follows_javascript() {
+    fn regex_is_interpreted_as_in_javascript() {
         for (regex, output) in
             [(r"\<a\>", "<a>"), (r"a\\>", r"a\>"), ("a[^]b", "a\nb"), ("^[[(]1[)]]$", "[1)]"), ("[a&&b]", "&")]
         {

@@ -21,17 +21,19 @@ use grader::{Grader, PassCondition, shares};
 use run::{Invocation, JobRun};
 use workflow::{Action, JobStep, Workflow, require_foreground};
 
-/// The files that can list the tests, in a bundle or a whole repository. They are hidden from students' programs.
+/// The possible paths of `autograding.json`: at the top of the instructor's test bundle, or where a GitHub repository
+/// keeps it. These files are hidden from students' programs.
 const LISTS: [&str; 2] = ["autograding.json", ".github/classroom/autograding.json"];
-/// The files that can hold the workflow. They are hidden from students' programs.
+/// The possible paths of the GitHub Actions workflow. These files are hidden from students' programs.
 const WORKFLOWS: [&str; 2] = ["classroom.yml", ".github/workflows/classroom.yml"];
 /// The folder with a repository's workflows.
 const WORKFLOW_FOLDER: &str = ".github/workflows";
-/// The folder in which the commands run.
+/// The working directory of the workflow's commands, inside the sandbox.
 pub const WORKSPACE: &str = "/home/runner/work/submission/submission";
-/// The maximum number of commands. Each one starts a sandbox and keeps its output.
+/// The maximum number of steps, and of tests, in a workflow. Each one starts a sandbox, and its output is kept.
 const MAX_COMMANDS: usize = 1_000;
-/// Creates a repository with one commit, like the default of `actions/checkout`.
+/// A shell script that turns the submission into a git repository with one commit, as `actions/checkout` provides by
+/// default.
 const CHECKOUT: &str = "[ -e .git ] || { git init --template= && git symbolic-ref HEAD refs/heads/main && git add -A &&
 git -c user.name=Student -c user.email=student@example.invalid commit --allow-empty -m Submission; } >/dev/null 2>&1";
 
@@ -43,7 +45,7 @@ pub struct Tests {
     is_repository: bool,
     /// True if the bundle contains files other than the test definitions and `setup.sh`.
     has_other_files: bool,
-    /// See [`crate::Bundle::read_legacy`].
+    /// True if the tests must be scored as in release 0.2. See [`crate::Bundle::read_legacy`].
     is_legacy: bool,
 }
 
@@ -123,7 +125,8 @@ impl Tests {
         commands
     }
 
-    /// Returns true if the bundle is a repository whose own commands mention its `setup.sh`.
+    /// Returns true if the test bundle is a whole repository, and one of its workflow steps or tests mentions
+    /// `setup.sh`.
     pub fn mentions_setup_script(&self) -> bool {
         let mentions_script = |command: &String| {
             command.split([' ', '\n', ';', '&']).any(|word| matches!(word, "setup.sh" | "./setup.sh"))
@@ -131,7 +134,7 @@ impl Tests {
         self.is_repository && !self.is_legacy && self.commands().iter().any(mentions_script)
     }
 
-    /// Returns the differences from GitHub that an instructor should know about.
+    /// Returns notes that tell the instructor where Lectern runs these tests differently from GitHub.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = self.workflow.notes.clone();
         if self.graders().all(|grader| grader.points == 0) {
@@ -175,7 +178,7 @@ impl Tests {
         }
     }
 
-    /// Runs the steps in order. They all share one working directory.
+    /// Runs the workflow's steps in order. They all share one working directory.
     pub fn check(&self, workspace: &Workspace) -> Result<Outcome> {
         let mut run = JobRun::new(workspace, self.points(workspace.total), self.is_legacy);
         if !self.is_legacy && !workspace.reads_history && workspace.bundle.needs.programs.contains("git") {
@@ -193,7 +196,8 @@ pub fn workflow_refusals(text: &str) -> Vec<String> {
     Workflow::parse(text, &|| Ok(Vec::new())).map_or_else(|error| vec![error], |workflow| workflow.refusals)
 }
 
-/// Returns the text of a workflow that runs `autograding.json`, but isn't called `classroom.yml`.
+/// Searches `.github/workflows` for a workflow that runs the tests in `autograding.json`, and returns its text. Used if
+/// there is no `classroom.yml`.
 fn find_renamed_workflow(folder: &Folder) -> Result<Option<String>> {
     let entries = folder.open_folder(WORKFLOW_FOLDER.as_ref()).and_then(|workflows| workflows.entries());
     for entry in entries.unwrap_or_default() {

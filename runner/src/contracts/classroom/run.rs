@@ -1,4 +1,4 @@
-//! Runs the steps of a job in order, and carries variables and failures from one step to the next.
+//! Runs the steps of a GitHub Actions job in order, and carries variables and failures from one step to the next.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use crate::{LimitReached, MAX_TEST_OUTPUT, Status, Test, truncate_middle};
 /// A script that starts a command. `$0` is prepended to `PATH`, `$1` is the working folder, and the other arguments are
 /// passed to `env`.
 const LAUNCH: &str = r#"PATH=$0$PATH; cd "$1" || exit; shift; exec env "$@""#;
-/// The maximum size of a file such as `GITHUB_ENV`.
+/// The maximum size of a file through which a workflow step passes values to later steps, such as `$GITHUB_ENV`.
 const MAX_FILE_BYTES: u64 = 32 << 10;
 /// Environment variables that each hold a file's path. A step writes to these files to pass values to later steps.
 const STEP_FILES: [&str; 4] = ["GITHUB_ENV", "GITHUB_PATH", "GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY"];
@@ -29,7 +29,7 @@ pub struct Invocation {
     pub directory: String,
     pub input: String,
     pub merge_stderr: bool,
-    /// The timeout that the bundle sets.
+    /// The timeout that the instructor's workflow or test sets for this command, if any.
     pub timeout: Option<Duration>,
 }
 
@@ -54,7 +54,7 @@ pub struct JobRun<'a, 'w> {
     pub tests: Vec<Test>,
     pub log: String,
     pub limit_reached: Option<LimitReached>,
-    /// The points of each test that is still to run, last first.
+    /// The points of each test that is still to run, in reverse order, so that `pop` returns those of the next test.
     points: Vec<i64>,
     is_legacy: bool,
     /// The folders that steps added to `PATH`, each followed by a colon.
@@ -64,19 +64,21 @@ pub struct JobRun<'a, 'w> {
 }
 
 impl<'a, 'w> JobRun<'a, 'w> {
-    /// `points` has the points of each test, in order.
+    /// Prepares to run a workflow. `points` holds the maximum score of each test, in the order that the tests run.
     pub fn new(workspace: &'a Workspace<'w>, mut points: Vec<i64>, is_legacy: bool) -> Self {
         points.reverse();
         let (log, path) = (String::new(), String::new());
         Self { workspace, tests: Vec::new(), log, limit_reached: None, points, is_legacy, path, scripts: 0 }
     }
 
-    /// Returns the status of a test that pytest skipped. GitHub's Python grader gives it full points.
+    /// Returns the status to give a test that pytest skipped. It passes, as in GitHub's Python grader, unless the tests
+    /// are scored as in release 0.2.
     pub fn skipped_status(&self) -> Status {
         if self.is_legacy { Status::Failed } else { Status::Passed }
     }
 
-    /// Runs a job. If a step fails, the tests that are skipped as a result fail with that step's output.
+    /// Runs a job. If a step fails and later tests are therefore skipped, those tests count as failed and show the
+    /// failed step's output.
     pub fn run_job(&mut self, job: &Job) -> Result<()> {
         let mut context = Context { properties: job.properties.clone(), ..Context::default() };
         context.variables = with_variables(&context, &job.variables).variables;
@@ -84,8 +86,8 @@ impl<'a, 'w> JobRun<'a, 'w> {
         self.path.clear();
         for step in &job.steps {
             let own = with_variables(&context, &step.variables);
-            // Legacy checkers ignore conditions. For other checkers, unsupported conditions were refused when the
-            // bundle was loaded.
+            // Checkers configured with release 0.2 ignore a step's `if` condition. For newer checkers, unsupported
+            // conditions were already refused when the tests were loaded.
             let is_allowed = self.is_legacy || own.allows(&step.condition).map_err(Error::local_file)?;
             let mut failure = None;
             if is_allowed {
@@ -119,7 +121,8 @@ impl<'a, 'w> JobRun<'a, 'w> {
         Ok(())
     }
 
-    /// Runs a `run` step, and adds its variables and outputs to `job`. Returns a failure message if the step failed.
+    /// Runs the script of a `run:` step, and adds the variables and outputs that the script sets to `job`. Returns a
+    /// failure message if the step failed.
     fn run_script(&mut self, step: &JobStep, own: &Context, job: &mut Context) -> Result<Option<String>> {
         let Action::Run { shell, script, directory, timeout } = &step.action else { return Ok(None) };
         self.scripts += 1;
@@ -158,7 +161,8 @@ impl<'a, 'w> JobRun<'a, 'w> {
     /// Runs a command in a sandbox, and adds its output to the log.
     pub fn run(&mut self, invocation: Invocation) -> Result<ProgramResult> {
         let mut limits = self.workspace.limits().with_timeout(invocation.timeout.unwrap_or(Duration::MAX));
-        // An endless loop in one test must leave time for the others.
+        // If more tests follow, allow this command only half of the remaining time, so that an endless loop can't use
+        // it all.
         let share = if self.points.is_empty() { 1 } else { 2 };
         limits.wall = limits.wall.min(Duration::from_secs((self.workspace.time_left() / share).as_secs()));
         let variables = invocation.variables.iter().filter(|(name, _)| !name.is_empty() && !name.starts_with('-'));
@@ -186,7 +190,7 @@ pub fn variables(context: &Context) -> BTreeMap<String, String> {
     constants.map(|(name, value)| (name.to_owned(), value.to_owned())).chain(context.variables.clone()).collect()
 }
 
-/// Returns `context` with the variables of an `env` added.
+/// Returns a copy of `context` that also has `variables`, which come from an `env:` section of the workflow.
 fn with_variables(context: &Context, variables: &[(String, String)]) -> Context {
     let mut context = context.clone();
     for (name, value) in variables {
@@ -204,7 +208,8 @@ fn printed_outputs(text: &str) -> impl Iterator<Item = (String, String)> {
     outputs.map(move |(name, value)| (name.to_owned(), unescape(value)))
 }
 
-/// Parses lines of `NAME=value`, and values of several lines that start with `NAME<<DELIMITER`.
+/// Parses a `$GITHUB_ENV` or `$GITHUB_OUTPUT` file. Each entry is either a `NAME=value` line, or a multi-line value
+/// that starts with `NAME<<DELIMITER`.
 fn parse_assignments(text: &str) -> Vec<(String, String)> {
     let (mut lines, mut found) = (text.lines(), Vec::new());
     while let Some(line) = lines.next() {

@@ -11,7 +11,7 @@ use super::expression::Context;
 use super::grader::{Grader, parse_minutes, string_field};
 use crate::contracts::{Parsed, parse_yaml};
 
-/// The actions that don't affect the tests.
+/// GitHub actions that are silently skipped, because they don't affect the tests.
 const NEEDLESS_ACTIONS: [&str; 7] = [
     "actions/cache",
     "actions/cache/restore",
@@ -21,52 +21,55 @@ const NEEDLESS_ACTIONS: [&str; 7] = [
     "gradle/wrapper-validation-action",
     "gradle/actions/wrapper-validation",
 ];
-/// The action that adds up the graders' results.
+/// The name suffix of GitHub Classroom's reporter action, which adds up the scores of the test steps.
 const REPORTER: &str = "/autograding-grading-reporter";
 
-/// The jobs of a workflow that contain tests.
+/// A parsed GitHub Actions workflow. Jobs without tests are left out.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Workflow {
     pub jobs: Vec<Job>,
-    /// The differences from GitHub that an instructor should know about.
+    /// Notes that tell the instructor where Lectern runs this workflow differently from GitHub.
     pub notes: Vec<String>,
     /// Describes the parts of the workflow that the runner doesn't support.
     pub refusals: Vec<String>,
-    /// The programs that skipped actions would install. The image must have them.
+    /// Programs that the workflow's setup actions would install, such as `rustfmt`. Lectern skips those actions, so the
+    /// runner's image must already contain the programs.
     pub programs: Vec<String>,
 }
 
-/// A job's steps, up to its last test.
+/// A job of a workflow. Steps after the job's last test are left out.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Job {
-    /// The `env` of the workflow and the job, with unexpanded values.
+    /// The variables from the `env:` sections of the workflow and the job. Their `${{ … }}` expressions are not yet
+    /// expanded.
     pub variables: Vec<(String, String)>,
-    /// The `matrix` context, and the outcomes of the skipped actions.
+    /// Values that expressions can read: `matrix.*`, and properties such as `steps.ID.outcome` for the actions that
+    /// Lectern skips.
     pub properties: BTreeMap<String, String>,
     pub steps: Vec<JobStep>,
 }
 
-/// A step that is run.
+/// A workflow step that Lectern can run: a script, or one or more tests.
 #[derive(Clone, Debug, PartialEq)]
 pub struct JobStep {
     pub name: String,
     pub id: String,
-    /// The step's `if`.
+    /// The step's `if:` condition, or an empty string if it has none.
     pub condition: String,
-    /// The step's `env`, with unexpanded values.
+    /// The variables from the step's `env:` section. Their `${{ … }}` expressions are not yet expanded.
     pub variables: Vec<(String, String)>,
     pub continues_on_error: bool,
     pub action: Action,
 }
 
-/// The work of a step.
+/// The script or tests that a workflow step runs.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Action {
-    /// A `run` step. `shell` is the command line that comes before the script.
+    /// A `run` step. `shell` is the command that receives the script as its last argument, such as `bash -e -c`.
     Run { shell: Vec<String>, script: String, directory: String, timeout: Option<Duration> },
-    /// One of the io, command and Python graders.
+    /// A single test that uses one of GitHub's grader actions (io, command or Python).
     Grader(Grader),
-    /// The tests of `autograding.json`. Unlike a grader, this step fails if a test fails.
+    /// The tests of `autograding.json`. Unlike a `Grader` step, this step fails if a test fails.
     List(Vec<Grader>),
 }
 
@@ -140,7 +143,7 @@ impl Workflow {
         Ok(workflow)
     }
 
-    /// Returns a job without its steps.
+    /// Parses a job's settings, such as `env:` and `strategy.matrix`. The returned job has no steps yet.
     fn job_settings(&mut self, file: &Value, name: &str, job: &Value) -> Job {
         let mut refuse = |reason: &str| self.refusals.push(format!("the job `{name}` {reason}"));
         let mut matrix = BTreeMap::new();
@@ -159,7 +162,8 @@ impl Workflow {
             refuse(&format!("needs {machine}, but runners use Linux"));
         }
         let condition = string_field(job, "if").unwrap_or_default();
-        // A condition on `github` usually selects students' pushes, whose names Lectern can't know.
+        // Ignore conditions on `github.*`. They usually limit the job to students' pushes by checking a GitHub user or
+        // repository name, which Lectern can't know.
         if !condition.contains("github.") && is_never_met(&condition, &context) {
             refuse("is turned off by its `if`; delete the job or the condition");
         }
@@ -180,7 +184,8 @@ impl Workflow {
         Job { variables: all, properties: matrix, steps: Vec::new() }
     }
 
-    /// Returns a step's work, or `None` if the step is skipped or refused. `parents` are the job and the workflow.
+    /// Returns the script or tests that a step runs, or `None` if the step is skipped or refused. `parents` are the
+    /// enclosing job and workflow, whose `defaults:` apply to the step.
     fn action(
         &mut self,
         step: &Value,
@@ -270,12 +275,13 @@ impl JobStep {
     }
 }
 
-/// Returns true if a condition is false in every run without a failed step.
+/// Returns true if an `if` condition is certain to be false as long as no step fails.
 fn is_never_met(condition: &str, context: &Context) -> bool {
     !condition.contains("steps.") && !condition.contains("env.") && context.allows(condition) == Ok(false)
 }
 
-/// Fails if a script leaves a program running for later commands. Each command has its own sandbox, which ends with it.
+/// Fails if a script leaves a program running in the background, as in `./server &`. Later commands couldn't use that
+/// program, because each command has its own sandbox, which is destroyed when the command ends.
 pub fn require_foreground(script: &str) -> Parsed<()> {
     let is_background = |line: &&str| {
         line.trim_end().strip_suffix('&').is_some_and(|rest| !rest.ends_with('&')) || line.contains(" & sleep")
@@ -288,7 +294,7 @@ pub fn require_foreground(script: &str) -> Parsed<()> {
     }
 }
 
-/// Returns a step's action in lower case, without its version.
+/// Returns a step's `uses:` value in lower case and without its version, such as `actions/checkout`.
 fn action_name(step: &Value) -> String {
     step["uses"].as_str().unwrap_or_default().split('@').next().unwrap_or_default().to_ascii_lowercase()
 }
@@ -313,7 +319,8 @@ fn variables(parent: &Value) -> Vec<(String, String)> {
     names.map(|name| (name.clone(), string_field(&parent["env"], name).unwrap_or_default())).collect()
 }
 
-/// Returns the ids of the graders that the reporter adds up. The list is empty if no reporter works.
+/// Returns the ids of the steps whose scores GitHub Classroom's reporter action adds up. The list is empty if the job
+/// has no reporter step, or a misconfigured one.
 fn reported_ids(steps: &[Value]) -> Vec<String> {
     let mut ids = Vec::new();
     for reporter in steps.iter().filter(|step| action_name(step).ends_with(REPORTER)) {
@@ -350,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn refusal_names_the_step() {
+    fn unsupported_step_is_refused_with_a_specific_reason() {
         for (step, expected) in [
             ("{uses: docker/login-action@v3}", "docker/login-action"),
             ("{run: 'deploy ${{ secrets.KEY }}'}", "secrets.KEY"),
@@ -375,20 +382,20 @@ mod tests {
     }
 
     #[test]
-    fn notes_requested_versions() {
+    fn requested_tool_version_appears_in_notes() {
         let workflow = parse(&format!("{{uses: actions/setup-java@v4, with: {{java-version: 21}}}}, {TEST}"));
         assert!(workflow.notes[0].contains("java-version 21"), "{workflow:?}");
     }
 
     #[test]
-    fn requires_rust_components() {
+    fn rust_toolchain_components_become_required_programs() {
         let workflow = parse(&format!("{{uses: a/rust-toolchain@v1, with: {{components: clippy}}}}, {TEST}"));
         assert_eq!(workflow.programs, ["cargo-clippy"]);
     }
 
-    /// YAML 1.1 would read these as booleans.
+    /// YAML 1.1 would read `y` and `No` as booleans.
     #[test]
-    fn yes_and_no_stay_text() {
+    fn yes_and_no_are_parsed_as_strings() {
         let with = "{command: c, input: y, expected-output: No}";
         let workflow = parse(&format!("{{uses: a/autograding-io-grader@v1, with: {with}}}"));
         let grader = &workflow.jobs[0].steps[0].graders()[0];
@@ -396,7 +403,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_score_from_script() {
+    fn script_that_reports_its_own_score_is_refused() {
         let reporter = "{uses: a/autograding-grading-reporter@v1, with: {runners: own}, \
                         env: {OWN_RESULTS: '${{steps.own.outputs.result}}'}}";
         let workflow = parse(&format!("{TEST}, {{id: own, run: ./style}}, {reporter}"));
@@ -404,13 +411,13 @@ mod tests {
     }
 
     #[test]
-    fn refuses_disabled_job() {
+    fn job_with_false_condition_is_refused() {
         let workflow = Workflow::parse(&format!("jobs: {{a: {{if: false, steps: [{TEST}]}}}}"), &|| Ok(Vec::new()));
         assert!(workflow.unwrap().refusals[0].contains("turned off"));
     }
 
     #[test]
-    fn notes_skipped_step_and_fork() {
+    fn skipped_step_and_forked_grader_produce_notes() {
         let notes = parse(&format!("{{run: make, if: github.ref_name == 'master'}}, {TEST}")).notes;
         assert!(notes[0].contains("`make` is skipped") && notes[1].contains("GitHub's own grader"), "{notes:?}");
     }

@@ -35,7 +35,7 @@ pub struct LinksScreen<P> {
     /// The material that contains the links.
     origin: Option<v1::Material>,
     attachments: Vec<v1::FileRef>,
-    /// The link to follow once the course's materials have loaded.
+    /// The pending request for the course's materials, and the address of the link to follow once they arrive.
     following: Option<(RequestId, String)>,
     /// The pending request to open a web page, and the page's URL.
     browsing: Option<(RequestId, String)>,

@@ -57,13 +57,13 @@ pub(super) async fn load<P: SharedScreens>(
     preparing.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::local)
 }
 
-/// Returns true if the material is a picture that the server can draw.
+/// Returns true if the material is a picture in a format that the server can render.
 pub(super) fn is_picture(material: &v1::Material) -> bool {
     material.file.as_ref().is_some_and(|file| lectern_extract::is_picture(&file.name))
 }
 
 /// Loads a Markdown document's pictures from the course's materials, one at a time. Pictures on the web are never
-/// fetched, because the request would reveal the reader to the web site.
+/// fetched, because the request would reveal the user to the web site.
 #[derive(Debug, Default)]
 pub struct InlinePictures {
     course: String,
@@ -126,7 +126,7 @@ impl InlinePictures {
 /// A PDF page or an image file, shown as a picture that fills the reader screen.
 #[derive(Debug)]
 pub(super) struct PagePicture {
-    /// The page and framing that the user wants to see.
+    /// The page that the user wants to see, with its zoom and scroll position.
     wanted: PictureRequest,
     /// The request in flight, with its page number and framing. Only one request runs at a time, so that holding down a
     /// key doesn't build up a backlog.
@@ -154,12 +154,12 @@ impl PagePicture {
         self.wanted.framing = if self.wanted.framing == Framing::Whole { Framing::Strip(0) } else { Framing::Whole };
     }
 
-    /// Forgets the picture, so that it is loaded again at the window's current size.
+    /// Discards the loaded picture, so that it is loaded again at the window's current size.
     pub fn reload(&mut self) {
         self.shown = None;
     }
 
-    /// Scrolls within the page. Returns false if `action` is not a movement.
+    /// Scrolls within the page. Returns false if `action` is not a scrolling action.
     pub fn scroll(&mut self, action: &Action) -> bool {
         let last = self.picture().map_or(0, |picture| picture.strips() - 1);
         let at = if let Framing::Strip(at) = self.wanted.framing { at } else { 0 };

@@ -22,7 +22,8 @@ pub(super) struct MaterialPreview {
 }
 
 impl MaterialPreview {
-    /// Requests the first page unless it is loaded. Only one request runs at a time, so fast scrolling skips rows.
+    /// Requests the material's first page unless it is already loaded. Only one request runs at a time, so materials
+    /// that the user quickly scrolls past aren't loaded.
     pub(super) fn load<P: SharedScreens>(&mut self, course: &str, material: &v1::Material, cx: &mut Cx<'_, P>) {
         if self.pending.is_none() && has_text(material) && self.first_page(material).is_none() {
             let effect = Effect::Pages { course: course.into(), material: material.slug.clone(), first: 1, count: 1 };

@@ -15,9 +15,9 @@ pub(super) enum Target<'a> {
     Web,
     /// A heading in the document that contains the link.
     Heading(String),
-    /// A material, and the fragment of the link, which may be empty.
+    /// A course material, and the part of the link after `#`, which may be empty.
     Material(&'a v1::Material, String),
-    /// A file that is attached to the text.
+    /// A file that is attached to the document that contains the link.
     Attachment(&'a v1::FileRef),
     /// The assignment with this slug.
     Assignment(String),
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn resolves_relative_paths() {
+    fn relative_links_resolve_to_course_content() {
         let material = |slug: &str, name: &str| v1::Material {
             slug: slug.into(),
             file: Some(v1::FileRef { name: name.into(), ..Default::default() }),

@@ -9,8 +9,8 @@ use std::ops::Range;
 
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag};
 
-/// A formula's placeholder is the formula's index between two of these characters. Unicode reserves the character for a
-/// program's internal use.
+/// The delimiter of the placeholders that replace formulas during parsing. A placeholder is this character, the
+/// formula's index, and this character again. Unicode reserves the character for a program's internal use.
 const FENCE: char = '\u{fdd0}';
 
 /// A formula that was taken out of a document.

@@ -14,7 +14,8 @@ use crate::widgets::reading::ink::{Piece, Row, Run, TextStyle, Tone};
 use crate::widgets::reading::wrap;
 use crate::{code, text};
 
-/// Renders a question, an option or its feedback as lines of at most `width` columns. `style` applies to the prose.
+/// Renders a quiz question, an answer option or feedback as lines of at most `width` columns. `style` applies to the
+/// prose.
 pub fn question(source: &str, width: usize, style: Style, ctx: &RenderContext) -> Vec<Line<'static>> {
     let source = text::clean_body(source).replace('\t', "    ");
     let mut ctx = ctx.clone();
@@ -32,7 +33,7 @@ pub fn question(source: &str, width: usize, style: Style, ctx: &RenderContext) -
             render(&text, &runs, wrap::ranges(&text, width));
         }
         let Some(block) = block else { break };
-        // Plain mode has no colours to set the code apart, so it keeps the fences.
+        // Plain mode has no colours to set the code apart, so it shows the lines of backticks around the code.
         let text = if ctx.plain { &rest[block.clone()] } else { &rest[block.start + 1..block.end - 1] }.join("\n");
         let runs = match code::language_named(rest[block.start].trim_start_matches([' ', '`'])) {
             Some(language) => syntax_runs(language, &text),
@@ -52,7 +53,8 @@ fn next_block(lines: &[&str]) -> Option<Range<usize>> {
     Some(start..start + lines[start + 1..].iter().position(closes)? + 2)
 }
 
-/// Converts the formulas of `prose`, and styles its code.
+/// Converts the LaTeX formulas in `prose` to Unicode. Returns the new text, and the styles for any code between
+/// backticks.
 fn with_formulas(prose: &str) -> (String, Vec<Run>) {
     let (mut text, mut end) = (String::new(), 0);
     for formula in lectern_math::find(prose, &code_spans(prose)) {
@@ -91,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_backticks() {
+    fn backticks_stay_visible_except_for_code_fences() {
         assert_eq!(shown("What is 7 `div` 2, or 2*3*4?"), "What is 7 `div` 2, or 2*3*4?");
         assert_eq!(shown("Run:\n```js\nlog(`a ${b}$`)\n```\nWhy?"), "Run:\nlog(`a ${b}$`)\nWhy?");
         assert_eq!(shown("````\n```\n````"), "```");

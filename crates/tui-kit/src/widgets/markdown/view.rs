@@ -46,7 +46,7 @@ struct Document {
 }
 
 impl Document {
-    /// Returns the pictures that follow the text of a block, with their sizes.
+    /// Returns the loaded pictures to draw below the Markdown block at index `section`, with their sizes.
     fn pictures_of(&self, section: usize, width: usize) -> Vec<(&Picture, Size)> {
         let bounds = Size::new(u16::try_from(width).unwrap_or(u16::MAX), u16::MAX);
         let links = self.blocks[section].links.iter().filter(|link| link.is_picture);
@@ -91,7 +91,7 @@ pub struct MarkdownView {
 }
 
 impl MarkdownView {
-    /// Creates a view at the top of the document. Each link is followed by its address.
+    /// Creates a view at the top of the document. The view shows each link's address after the link's text.
     pub fn new(markdown: &str) -> Self {
         let mut view = Self::with_style(Style::Document);
         view.set(markdown);
@@ -168,7 +168,8 @@ impl MarkdownView {
         }
     }
 
-    /// Scrolls to the heading or anchor that a link's fragment names. Returns false if there is none.
+    /// Scrolls to the heading or anchor named `anchor`, which is the part of a link after `#`. Returns false if there
+    /// is none.
     pub fn go_to_anchor(&mut self, anchor: &str) -> bool {
         // Compare only letters and digits. Sites treat spaces and punctuation differently when they turn a heading into
         // an anchor.
@@ -268,7 +269,7 @@ impl MarkdownView {
 }
 
 impl Part for MarkdownView {
-    /// Handles an action of the `READER` group. Esc ends a search.
+    /// Handles a scrolling or search action (the `READER` group). Esc ends a search.
     fn act(&mut self, action: &Action) -> bool {
         self.reading.act(action, &self.document)
     }
