@@ -1,4 +1,4 @@
-//! A student's git repository, operated with real git and the remote helper.
+//! A student's git repository for tests. Runs the real `git` with the `git-remote-lectern` helper.
 
 use std::fs;
 use std::path::PathBuf;

@@ -1,4 +1,5 @@
-//! Creates the repository and the first backup for `lectern-server setup`. Both can be interrupted and repeated.
+//! Creates the backup repository and the first backup for `lectern-server setup`. Both steps are safe to repeat after
+//! an interruption.
 
 use std::path::Path;
 
@@ -43,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn interrupted_init_is_completed() {
+    fn interrupted_repository_creation_can_be_repeated() {
         let temp = tempfile::tempdir().unwrap();
         let (root, passphrase) = (temp.path().join("backups"), temp.path().join("passphrase"));
         for dir in ["objects", "backups", "partial"] {

@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sender_faults_pause_all_mail() {
+    fn rejection_of_sender_pauses_all_mail() {
         for (code, text) in [
             (550, "5.1.0 <lectern@uni.example>: Sender address rejected: User unknown in local recipient table"),
             (550, "5.4.5 Daily user sending limit exceeded."),

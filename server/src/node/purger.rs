@@ -1,4 +1,5 @@
-//! The purge thread. When the state requests a purge, this thread removes deleted data from all of this node's files.
+//! The purge thread. When the replicated state machine requests a purge, this thread removes deleted data from all of
+//! this node's files.
 //!
 //! A purge is recorded as done only after its last step. If the node restarts midway, the purge starts over.
 
@@ -40,7 +41,7 @@ impl Purger {
         let shared = &self.node.shared;
         let mut done = self.load().unwrap_or_default();
         self.publish(&done, "");
-        // The index of a failed purge, and when to try it again.
+        // The log index of the purge request that last failed, and when to retry it.
         let mut retry: Option<(u64, Instant)> = None;
         while !shared.is_stopped() {
             std::thread::sleep(POLL);
@@ -108,8 +109,8 @@ impl Purger {
         wait_until(pace, || Ok(finder.is_purged(ticket)))
     }
 
-    /// Waits until all existing temporary copies of the data are deleted. These copies may contain links to the files
-    /// from before the purge. Copies made later can't contain such links.
+    /// Waits until all existing temporary copies of the database (for backups, snapshots or disk checks) are deleted.
+    /// They may have hard links to files from before the purge. Copies made later can't have such links.
     fn wait_for_copies(&self, state: &StateDb, pace: Pace<'_>) -> Result<(), PurgeError> {
         // RocksDB writes a checkpoint to NAME.tmp and then renames it to NAME, so watch both paths.
         let names = |path: PathBuf| [path.clone(), path.with_extension("")];

@@ -1,4 +1,4 @@
-//! Implements the gRPC services from the options in the contract.
+//! Generates the gRPC service implementations from the method options in the `.proto` files.
 
 /// Implements a service for `Api`.
 ///

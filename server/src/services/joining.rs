@@ -19,7 +19,7 @@ const WORKER_DAYS: u32 = 365;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
 impl Api {
-    /// Checks an operator's request for a worker's join token.
+    /// Validates an operator's request to create a join token for a worker (a tutor or a runner).
     pub(super) fn check_worker(&self, worker: &Worker, uses: u32) -> Result<(), Status> {
         if self.node.feature_level() < levels::WORKER_TOKENS {
             return Err(refused("tutors and runners can join with a token once all nodes run release 0.3.0".into()));
@@ -37,8 +37,8 @@ impl Api {
         Ok(())
     }
 
-    /// Returns the CA's certificates and key for a joining node. Fails if the join token has expired, even though a
-    /// node may otherwise repeat its join with an expired token.
+    /// Returns the CA's certificates and private key for a joining node. Always requires an unexpired join token. This
+    /// is stricter than the rest of joining, which a node may retry after its token has expired.
     pub(super) fn authority_for(&self, token_id: &[u8]) -> Result<CertificateAuthority, Status> {
         let (members, now_ms) = (self.node.members(), self.node.now_ms());
         if !members.tokens().iter().any(|token| token.token_id == token_id && token.expires_at_ms > now_ms) {

@@ -6,10 +6,10 @@ use tonic::Status;
 use super::single_sign_on::SingleSignOn;
 use super::{Api, directory, errors};
 
-/// The alias for the issuer of the configured OpenID Connect provider.
+/// The short name that administrators can type instead of the OpenID Connect provider's issuer URL.
 const OIDC: &str = "oidc";
 
-/// The providers in this node's settings.
+/// The identity providers (LDAP and OpenID Connect) configured on this node.
 pub(super) struct ProviderNames<'a> {
     has_directory: bool,
     issuer: Option<&'a str>,

@@ -20,7 +20,7 @@ use crate::subcommand::{CliError, print_line};
 const ADMIN: &str = "admin";
 /// The file in the data directory that holds the administrator's one-time code until it has been printed.
 const CODE_FILE: &str = "admin-code";
-/// The line of `backup.env` that names the repository.
+/// The start of the line in `backup.env` that sets the backup repository's path.
 const BACKUP_TO: &str = "BACKUP_TO=";
 
 #[derive(Args, Debug)]
@@ -108,8 +108,8 @@ impl Setup {
         Ok(crate::join::stored_identity(&machine.data_dir)?.ok_or("the new node has no identity")?)
     }
 
-    /// Creates the CA, unless the node already has one. Fails if the node has run before or didn't create the cluster
-    /// alone, because users or other nodes may then already trust a different CA.
+    /// Creates the CA, unless the node already has one. Fails unless the node is the cluster's only initial member and
+    /// has never run. Otherwise users or other nodes may already trust a different CA.
     fn create_authority(machine: &Machine<'_>, identity: &Identity) -> Result<(), CliError> {
         let Machine { data_dir, tls_dir, .. } = machine;
         if tls_dir.join("ca.pem").exists() {
@@ -143,7 +143,7 @@ impl Setup {
         files::write(&path, &(line + &others))
     }
 
-    /// Waits for the started node, and makes the first backup.
+    /// Waits until the newly started node has a leader, then makes the first backup.
     fn back_up(&self, node: &Installed) -> Result<(), CliError> {
         if !node.wait_until(|status| status.leader_id != 0 && status.feature_level > 0)? {
             return Err("the node runs, but has no leader; `lectern-monitor doctor` says why".into());
@@ -151,7 +151,8 @@ impl Setup {
         let Some(repository) = self.repository() else { return Ok(()) };
         first::ensure_backup(&node.config.data_dir, &repository, &self.passphrase_file())?;
         files::step_done("backup");
-        // The node notices a backup within seconds. Until then, `doctor` would report that there is none.
+        // Wait a few seconds for the node to notice the backup. Until then, `lectern-monitor doctor` would report that
+        // there is none.
         let made_at_ms = backup::last_backup(&node.config.data_dir).map(|backup| backup.at_ms);
         node.wait_until(|status| {
             status.self_.as_ref().and_then(|own| own.maintenance).is_some_and(|it| it.last_backup_at_ms >= made_at_ms)

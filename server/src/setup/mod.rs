@@ -8,7 +8,8 @@
 //! /var/lib/lectern/tls/             the CA, and the certificates that the node renews (`tls/renewal.rs`)
 //! ```
 //!
-//! `lectern_setup::install` runs the steps. Each step checks the disk for its result, so there is no record of progress.
+//! `lectern_setup::install` runs the installation steps. Each step checks whether its files already exist, so an
+//! interrupted setup can be repeated without a separate record of progress.
 
 mod first_node;
 mod further_node;

@@ -17,7 +17,7 @@ use super::record_files::{blob_keys, files, is_blob_file};
 use super::state_db::{CHUNK_INDEX, CHUNKS, TABLES};
 use super::{DataDirError, LogDb, StateDb, StoreProblem, disk_space};
 
-/// The time between two checks of a condition.
+/// How often `wait_until` checks its condition.
 const POLL: Duration = Duration::from_millis(50);
 /// How long to wait for readers to release a replaced file, so that it can be deleted.
 const REMOVAL_TIMEOUT: Duration = Duration::from_mins(2);
@@ -42,7 +42,7 @@ pub(crate) enum PurgeError {
     /// RocksDB failed.
     #[error(transparent)]
     Store(#[from] StoreProblem),
-    /// The log's bounds can't be read.
+    /// The Raft log's first and last index can't be read.
     #[error(transparent)]
     Log(#[from] OpenError),
     /// The tables can't be read.
@@ -150,8 +150,8 @@ impl StateDb {
                 }
             }
             emptied.push(path);
-            // Delete the emptied files once the copies have used a fifth of the free space, which equals a quarter of
-            // the space that is still free.
+            // Limit the extra disk usage: delete the old blob files once the copied chunks take up more than a quarter
+            // of the remaining free space.
             if copied > disk_space(self.path()).0 / 4 {
                 self.drop_emptied(&std::mem::take(&mut emptied), pace)?;
                 copied = 0;
@@ -197,7 +197,7 @@ fn failed(db: &DB) -> impl FnOnce(rocksdb::Error) -> StoreProblem {
     |source| StoreProblem::Rocks { what: "cannot purge the log", path, source }
 }
 
-/// Returns the options of a compaction that also rewrites the files of the last level.
+/// Returns compaction options that force RocksDB to rewrite the files in its bottommost level too.
 fn forced() -> CompactOptions {
     let mut options = CompactOptions::default();
     options.set_bottommost_level_compaction(BottommostLevelCompaction::ForceOptimized);

@@ -35,10 +35,10 @@ fn files_with(dir: &Path, value: &[u8]) -> Vec<String> {
     paths.map(|path| path.file_name().unwrap().to_string_lossy().into_owned()).collect()
 }
 
-/// The deleted key is the last key in its file, so the manifest lists that key. The key also appears in the info log,
-/// because the purge compacts a range that starts after the key.
+/// The deleted key must also vanish from RocksDB's metadata. The manifest lists it as the last key of a table file, and
+/// the info log mentions it as the boundary of a compacted range.
 #[test]
-fn purge_removes_keys_and_values() {
+fn purging_removes_deleted_keys_and_values_from_disk() {
     let temp = tempfile::tempdir().unwrap();
     let state = open(temp.path());
     let (name, text, kept) = (random(1, 16), random(2, SMALL), random(3, SMALL));
@@ -61,7 +61,7 @@ fn purge_removes_keys_and_values() {
 fn only_affected_blob_files_are_copied_by_purge() {
     let temp = tempfile::tempdir().unwrap();
     let state = open(temp.path());
-    // Three blob files with two chunks each. Chunk 6 is small enough for a table file.
+    // Write three blob files with two chunks each. Chunk 6 is so small that RocksDB stores it in a table file instead.
     let chunk = |number: u8| random(number, if number == 6 { SMALL } else { LARGE });
     for number in 0..7 {
         write(&state, Table::Chunks, &[number], Some(chunk(number)));

@@ -20,7 +20,7 @@ use crate::config::Config;
 use crate::node::Node;
 use crate::subcommand::CliError;
 
-/// How often a running node checks its files.
+/// How often a running node checks whether its certificates and saved member addresses need updating.
 const INTERVAL: Duration = Duration::from_secs(5);
 const DAY_SECONDS: i64 = 24 * 60 * 60;
 
@@ -36,7 +36,7 @@ pub(super) fn open_authority(dir: &Path, cluster: &str) -> Result<Authority, Cli
     Ok(authority)
 }
 
-/// Creates or renews the certificates that are due. Does nothing without `tls.ca_dir`.
+/// Creates or renews the node's and the local operator's certificates, if needed. Does nothing without `tls.ca_dir`.
 pub(crate) fn renew(config: &Config, cluster: &str, node: u64) -> Result<(), CliError> {
     let Some(dir) = config.tls.as_ref().and_then(|tls| tls.ca_dir.as_ref()) else { return Ok(()) };
     renew_with(&open_authority(dir, cluster)?, config, node)

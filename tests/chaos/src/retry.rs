@@ -1,4 +1,4 @@
-//! Retries an operation until the faults let it succeed.
+//! Retries operations that fail while faults are being injected.
 
 use std::time::{Duration, Instant};
 

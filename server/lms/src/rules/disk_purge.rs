@@ -18,7 +18,7 @@ const KEY: &[u8] = b"purge";
 const SCHEDULE_ID: &[u8] = b"disk purge";
 /// After a deletion, a purge starts at the next multiple of this interval.
 const INTERVAL_MS: i64 = 60 * 60 * 1000;
-/// How many of the schedule's due entries to read when looking for a job other than a purge.
+/// A purge waits for other due jobs. This is how many schedule entries it reads to look for one.
 const DUE_ENTRIES: usize = 4;
 
 /// Returns the log index of the latest purge, or 0 if there was none. Data deleted before that index must be removed

@@ -26,7 +26,8 @@ use crate::store::{Store, levels, paging, tables, validate};
 /// The maximum size of a formula in bytes. The parser has a lower limit in characters.
 const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;
 
-/// Validates a new policy's columns, result table and scheme, and trims their texts.
+/// Validates a new grading policy's calculated columns, result table and grading scheme. Also trims whitespace from the
+/// names, labels and formulas in `after`.
 pub(crate) fn check_policy(
     store: &dyn Store,
     course_id: &str,
@@ -82,7 +83,7 @@ pub(crate) fn check_prerequisite(
     before: Option<&AssignmentRecord>,
     settings: &mut AssignmentSettings,
 ) -> Result<()> {
-    // Forms show a prerequisite on one line, and must be able to send it back unchanged.
+    // Collapse whitespace. Clients edit a prerequisite in a one-line field, and must be able to send it back unchanged.
     settings.prerequisite = trimmed(&settings.prerequisite)?.split_whitespace().collect::<Vec<_>>().join(" ");
     if settings.prerequisite == before.map_or("", admission::prerequisite) {
         return Ok(());
@@ -181,7 +182,7 @@ fn refuse_problem(FormulaProblem { place, formula, error }: &FormulaProblem) -> 
         .into())
 }
 
-/// Refuses if an unchanged formula names something that the change removes.
+/// Refuses a change if `problem` shows that it removes a column, group or assignment that a formula still uses.
 fn refuse_lost_name(problem: &FormulaProblem) -> Result<()> {
     match &problem.error.kind {
         ErrorKind::UnknownName { name, .. } => refuse(because::formula_uses(&problem.place.to_string(), name)),
@@ -189,7 +190,7 @@ fn refuse_lost_name(problem: &FormulaProblem) -> Result<()> {
     }
 }
 
-/// A course's formulas, and everything that they can name.
+/// A course's formulas, and the groups and assignments that formulas can refer to.
 struct Course {
     policy: GradingPolicy,
     groups: Vec<AssignmentGroup>,

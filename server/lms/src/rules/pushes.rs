@@ -1,5 +1,5 @@
-//! Attaches the commit and pack of a `git push` to a submission. The push is refused if another submission has arrived
-//! in the meantime.
+//! Attaches the commit id and git pack file of a `git push` to a submission. The push is refused if another submission
+//! has arrived since the client read the history.
 //!
 //! The pack is sent as the last file of the upload, but is not one of the submitted files. Receipts and the
 //! assignment's limits on files therefore ignore it.
@@ -15,7 +15,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{StoreExt, StoreResult, levels, limits, tables};
 
-/// The file name of every pack.
+/// The file name under which every git pack is stored.
 const PACK_NAME: &str = "git-history.pack";
 /// The number of hexadecimal digits in a SHA-1 commit id.
 const SHA1_DIGITS: usize = 40;
@@ -27,7 +27,8 @@ const COMMENT_BYTES: u64 = 1024;
 
 /// Attaches a git push to the upload session of a new submission, and returns the updated session.
 ///
-/// A pack that can't be stored is left out, because the history must never prevent a submission.
+/// If the git pack can't be stored (e.g. it is too large), the work is submitted without it. Saving the git history
+/// must never prevent a submission.
 pub(crate) fn add(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -61,8 +62,8 @@ pub(crate) fn add(
     Ok(session)
 }
 
-/// Returns the file ids of the git packs of `attempt`, or `None` if they can't be the base of a new pack. If `attempt`
-/// is 0, the new pack has no base and the list is empty.
+/// Returns the file ids of the git packs that hold an earlier attempt's history, so that a new pack can build on them.
+/// Returns `None` if that history can't be extended, and an empty list if `attempt` is 0 (no earlier attempt).
 fn base_packs(tx: &Tx<'_, '_>, session: &UploadRecord, attempt: u32) -> StoreResult<Option<Vec<String>>> {
     if attempt == 0 {
         return Ok(Some(Vec::new()));
@@ -82,8 +83,8 @@ pub(crate) fn require_latest(tx: &Tx<'_, '_>, session: Option<&UploadRecord>) ->
     if head.submission_id == push.follows { Ok(()) } else { refuse(because::push_is_behind()) }
 }
 
-/// Takes the pack out of `file_ids`, which are the files of the finished session. Returns the record of the push, or
-/// `None` if the work was not pushed.
+/// Removes the git pack from a finished upload's `file_ids`, so that it doesn't count as a submitted file. Returns the
+/// submission's git record, or `None` if the work wasn't submitted with `git push`.
 pub(crate) fn take_pack(
     tx: &mut Tx<'_, '_>,
     session: Option<&UploadRecord>,

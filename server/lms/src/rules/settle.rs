@@ -1,4 +1,4 @@
-//! Writes grades. From feature level 10, no other module does.
+//! Calculates and stores grades. From feature level 10 on, this is the only module that writes grades.
 //!
 //! A command stores its *facts*, such as an attempt or an entered score, and then calls this module to *settle* the
 //! student's work. Settling derives the grades from the facts and the current rules (`lectern_grading::derive`), and
@@ -56,8 +56,8 @@ pub(crate) fn enter(
     let user_id = record.user_id.clone();
     settle_one(tx, course, assignment, &user_id, &Cause::Given(&record))?;
     if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
-        // A retake without a submission (e.g. on paper) is charged to the student's allowance once it has a score. That
-        // leaves less of the allowance for late work, so settle again.
+        // Scoring a retake that has no submission (e.g. one on paper) charges its cost to the student's allowance, such
+        // as tokens. Fewer tokens are then left to pay for late work, so recalculate the grades again.
         settle_one(tx, course, assignment, &user_id, &Cause::Refresh)?;
     }
     Ok(grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.unwrap_or(record))
@@ -83,7 +83,8 @@ pub(crate) fn answers_scored(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord,
     settle_one(tx, &course, assignment, user_id, &Cause::Work { lower: true, replace_person: true })
 }
 
-/// Settles a student's work at once, after a change of rules. No posted grade falls.
+/// Recalculates one student's grade after a rule change, immediately instead of in a batch. Never lowers a posted
+/// grade.
 pub(crate) fn rules_changed_now(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -103,7 +104,7 @@ fn settle_one(
     let rules = Rules::read(&*tx.store, course)?;
     let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], cause)?;
     if student.affects_teammates(assignment) {
-        // `batches::take` adds the teammates.
+        // Queue a recalculation for this student only. `batches::take` later adds one for the teammates.
         let assignment_ids = vec![assignment.assignment_id.clone()];
         let job = ScheduledRecalculation { assignment_ids, scores_only: true, ..batches::job(&course.course_id) };
         batches::queue(tx, job, Some(&[user_id.to_owned()].into()))?;
@@ -180,7 +181,8 @@ fn try_score(
     Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
 }
 
-/// Explains a student's stored scores, in the order of `assignments`. Work without a score has no steps.
+/// Returns the calculation steps behind a student's stored score for each of `assignments`, in the same order. An
+/// assignment without a score gets an empty list.
 pub(crate) fn explain(
     view: &View<'_>,
     course: &CourseRecord,

@@ -1,4 +1,5 @@
-//! Keeps replaced starter files, so that git can present a correction as a descendant of what students have cloned.
+//! Keeps old versions of an assignment's starter files. Corrected files can then appear in git as a new commit on top
+//! of the one that students have already cloned.
 
 use std::collections::BTreeSet;
 
@@ -10,8 +11,8 @@ use crate::rules::stored_files;
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
-/// Handles an update of an assignment. Keeps the previous starter files if students could see them, and deletes the
-/// files that no version lists any more. With `forget`, keeps no earlier version.
+/// Updates the history of starter files when an assignment is edited. Saves the previous version if students could see
+/// it, and deletes files that no version uses any more. If `forget` is set, deletes all earlier versions instead.
 pub(crate) fn update(
     tx: &mut Tx<'_, '_>,
     before: &AssignmentRecord,
@@ -28,8 +29,8 @@ pub(crate) fn update(
         if forget {
             unused.extend(delete_rows(tx, &before.assignment_id)?);
         } else if was_open && !(starter::is_same(&*tx.store, &old, &new)? && is_open(&*tx.store, after, tx.now_ms())?) {
-            // Also save the version when the assignment becomes hidden. A later update couldn't tell whether students
-            // ever saw these files.
+            // The old starter files are also saved if this update only hides the assignment. Once it is hidden, a later
+            // update couldn't tell whether students ever saw them.
             save(tx, &before.assignment_id, old)?;
         }
     }
@@ -41,7 +42,7 @@ pub(crate) fn update(
     Ok(())
 }
 
-/// Saves a version that students could see. If it is saved already, only updates the time of its replacement.
+/// Saves an old version of the starter files. If it equals the last saved version, only updates `replaced_at_ms`.
 fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord) -> StoreResult<()> {
     let mut rows = starter::replaced(&*tx.store, assignment_id)?;
     let count = rows.len();
@@ -49,8 +50,8 @@ fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord)
         Some((_, last)) if starter::is_same(&*tx.store, &last, &version)? => (count - 1, last),
         _ => (count, version),
     };
-    // Once the limit is reached, the replaced version is not saved. Students' clones still have the earlier versions in
-    // common with the new history.
+    // Save at most `MAX_REPLACED` versions. A clone of an unsaved version still shares the earlier commits with the new
+    // git history.
     if index < starter::MAX_REPLACED {
         let key = key2(assignment_id, u32::try_from(index).unwrap_or(u32::MAX));
         tx.put(tables::StarterVersions, key, &StarterVersionRecord { replaced_at_ms: tx.now_ms(), ..version });
@@ -58,7 +59,7 @@ fn save(tx: &mut Tx<'_, '_>, assignment_id: &str, version: StarterVersionRecord)
     Ok(())
 }
 
-/// Deletes an assignment's replaced versions with their files. Returns the number of chunks in those files.
+/// Deletes all old versions of an assignment's starter files. Returns the number of chunks in the deleted files.
 pub(crate) fn delete(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<usize> {
     let mut chunks = 0;
     for file_id in delete_rows(tx, assignment_id)? {
@@ -67,7 +68,7 @@ pub(crate) fn delete(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<us
     Ok(chunks)
 }
 
-/// Deletes the rows of the replaced versions, and returns the ids of their files.
+/// Deletes the records of an assignment's old starter versions, but not their files. Returns the ids of those files.
 fn delete_rows(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<Vec<String>> {
     let mut file_ids = Vec::new();
     for (key, version) in starter::replaced(&*tx.store, assignment_id)? {

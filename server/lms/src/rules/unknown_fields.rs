@@ -19,11 +19,11 @@ use crate::store::words::because;
 static POOL: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(lectern_proto::DESCRIPTORS).expect("the build wrote the descriptors"));
 
-/// The names of fields that act as a list entry's id if they come first in the entry. Entries with different ids never
-/// match each other.
+/// If a list entry's first field has one of these names, it is the entry's id. When a sent list is merged with the
+/// stored one, entries with different ids are never paired.
 const ID_FIELDS: [&str; 3] = ["key", "criterion", "item"];
 
-/// Returns true if the command's sender doesn't know a field, given as `Message.field`.
+/// Returns true if the client that sent the command is too old to know a field. `name` has the form `Message.field`.
 pub(crate) fn is_unknown(tx: &Tx<'_, '_>, name: &str) -> bool {
     Unknown::of(tx).0.iter().any(|unknown| unknown == name)
 }
@@ -48,7 +48,7 @@ pub(crate) fn keep_optional<M: Name + Default + Clone>(
     sent.map(|sent| keep(tx, sent, stored)).transpose()
 }
 
-/// The names of unknown fields and enum values.
+/// The names of the protobuf fields and enum values that the client is too old to know.
 #[derive(Clone, Copy)]
 struct Unknown<'a>(&'a [String]);
 
@@ -85,7 +85,8 @@ impl<'a> Unknown<'a> {
         Ok(())
     }
 
-    /// Merges each stored entry into the sent entry that replaces it, even if the list was reordered or edited.
+    /// Copies the fields that the client doesn't know from each stored list entry to the corresponding sent entry, even
+    /// if the client reordered or edited the list.
     ///
     /// Refuses the update if an entry has unknown settings and it is unclear whether the sender edited or removed that
     /// entry.
@@ -96,7 +97,7 @@ impl<'a> Unknown<'a> {
         }
         let entries: Vec<Entry> = sent.iter().filter_map(|value| self.entry(value)).collect();
 
-        // Match unchanged entries first, then those with the same first field, then those edited in place.
+        // Pair stored entries with sent ones in three passes: by equal content, by equal first field, then by position.
         let mut matches: Vec<Option<usize>> = vec![None; stored.len()];
         let mut is_taken = vec![false; entries.len()];
         let same_length = entries.len() == stored.len();
@@ -124,7 +125,7 @@ impl<'a> Unknown<'a> {
         Ok(())
     }
 
-    /// Describes a list entry, or returns None if it isn't a message.
+    /// Extracts the data needed to pair a stored list entry with a sent one. Returns `None` if `value` isn't a message.
     fn entry(self, value: &Value) -> Option<Entry> {
         let message = value.as_message()?.clone();
         let known = self.strip(&message).encode_to_vec();
@@ -138,8 +139,8 @@ impl<'a> Unknown<'a> {
         })
     }
 
-    /// Returns true if the field's whole value is invisible to the sender. In that case, the sender can't have meant to
-    /// clear the value.
+    /// Returns true if the client is too old to see any part of the field's value. If it omits such a field, it can't
+    /// have meant to clear it.
     fn hides(self, field: &FieldDescriptor, value: &Value) -> bool {
         let contains = |owner: &str, name: &str| self.0.iter().any(|it| it.split_once('.') == Some((owner, name)));
         contains(field.parent_message().name(), field.name())

@@ -41,7 +41,7 @@ const PATCHES: [&str; 9] = [
     "UpdateUserRequest",
 ];
 
-/// Requests, other than `Create…`, that only add something.
+/// Requests that only add data, so an omitted field can't erase anything. `Create…` requests needn't be listed.
 const ADDITIONS: [&str; 8] = [
     "AnswerAsTutorRequest",
     "BeginUploadRequest",
@@ -53,7 +53,7 @@ const ADDITIONS: [&str; 8] = [
     "SubmitRequest",
 ];
 
-/// Other added fields, each with the reason why omitting it erases nothing.
+/// Newer fields that an older client can safely omit, each with the reason why that erases nothing.
 const EXEMPT: &[(&str, &str)] = &[
     ("SetCheckerRequest.setup_digest", "describes the uploaded files"),
     ("ChooseAttemptRequest.reason", "goes to the audit trail"),
@@ -86,8 +86,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("UpdateGradingPolicyRequest.lower", "an option of the action"),
 ];
 
-/// Collects the fields that were added to a message in a later release, if an older client could erase them by omitting
-/// them.
+/// Adds to `found` each field of `message` that an older client doesn't know and could erase by omitting it.
 fn unprotected(message: &MessageDescriptor, added: &[contract::AddedField], found: &mut BTreeSet<String>) {
     for field in message.fields() {
         let name = format!("{}.{}", message.name(), field.name());
@@ -104,7 +103,7 @@ fn unprotected(message: &MessageDescriptor, added: &[contract::AddedField], foun
 }
 
 #[test]
-fn added_fields_are_protected() {
+fn older_clients_cannot_erase_newer_fields() {
     let command = POOL.get_message_by_name("lectern.internal.v1.Command").unwrap();
     let mut found = BTreeSet::new();
     for service in POOL.services() {
@@ -124,8 +123,8 @@ fn added_fields_are_protected() {
     );
 }
 
-/// Makes later commands come from a client that knows none of the fields nested in `kept`. `kept` has the form
-/// `Request.field`.
+/// Simulates an old client for the following commands. It knows none of the fields inside `kept`, which names a request
+/// field such as `SetQuizRequest.settings`.
 fn forget_all(class: &mut Class, kept: &str, tested: &mut Vec<String>) {
     let (request, field) = kept.split_once('.').unwrap();
     let request = POOL.get_message_by_name(&format!("lectern.v1.{request}")).unwrap();
@@ -243,7 +242,7 @@ fn handlers_keep_all_fields() {
 }
 
 #[test]
-fn only_unknown_fields_are_kept() {
+fn only_fields_unknown_to_client_are_preserved() {
     for (level, release, bonus) in [(10, "0.1.0", true), (10, "0.2.0", false), (9, "0.1.0", false)] {
         let mut class = Class::new();
         class.world.set_feature_level(level);
@@ -267,7 +266,7 @@ fn unknown_enum_value_is_kept() {
 }
 
 #[test]
-fn additional_sections_are_kept() {
+fn older_client_does_not_erase_additional_sections() {
     let mut class = Class::new();
     let more_sections = |class: &mut Class, section: Option<&str>, more: &[&str]| {
         let request = v1::UpdateEnrollmentRequest {
@@ -299,7 +298,7 @@ fn merged<M: Name + Default>(unknown: &str, sent: &M, stored: &M) -> Option<M> {
 }
 
 #[test]
-fn sent_value_wins() {
+fn sent_value_overrides_stored_value() {
     let pool = |draw| v1::ItemPool { draw, ..Default::default() };
     assert_eq!(merged("ItemPool.draw", &pool(1), &pool(2)), Some(pool(1)));
 }
@@ -314,7 +313,7 @@ fn unknown_field_in_nested_message_is_kept() {
         (Some((10, 50)), Some((20, 0)), Some((20, 50))),
         // The client removes the late policy.
         (Some((10, 50)), None, None),
-        // The client saw an empty late policy.
+        // Only the unknown `floor` is set, so the late policy looked empty to the client. Omitting it removes nothing.
         (Some((0, 50)), None, Some((0, 50))),
     ] {
         assert_eq!(merged("LatePolicy.floor", &policy(sent), &policy(stored)), Some(policy(expected)));
@@ -323,7 +322,7 @@ fn unknown_field_in_nested_message_is_kept() {
 
 #[test]
 fn list_entries_are_matched_by_key() {
-    // Each criterion has one level, whose description is unknown.
+    // Each criterion has one rating level. The client doesn't know the level's `description` field.
     let rubric = |entries: &[(&str, i64, &str)]| {
         let criteria = entries.iter().map(|&(key, points, description)| Criterion {
             key: key.into(),

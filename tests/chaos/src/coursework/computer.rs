@@ -10,7 +10,7 @@ use tokio::process::Command;
 use crate::network::Addresses;
 use crate::retry::RETRY_TIMEOUT;
 
-/// The location of the programs and of the cluster.
+/// Where to find Lectern's client programs, and how they connect to the cluster under test.
 #[derive(Clone)]
 pub struct Installation {
     /// The folder with `lectern-instructor` and `git-remote-lectern`.
@@ -29,7 +29,7 @@ pub(super) struct Computer {
 }
 
 impl Installation {
-    /// Fails if `bin` lacks a program.
+    /// Creates an installation that uses the programs in the folder `bin`. Fails if one of them hasn't been built.
     pub fn new(bin: PathBuf, addresses: &Addresses, ca: Option<PathBuf>) -> Result<Self, String> {
         let programs = ["lectern-instructor", "git-remote-lectern"].map(|name| bin.join(name));
         if let Some(missing) = programs.iter().find(|program| !program.exists()) {

@@ -16,11 +16,11 @@ pub fn due_ms(days_late: u32) -> i64 {
     FIRST_SUBMISSION_MS + DAY_MS / 2 - i64::from(days_late) * DAY_MS
 }
 
-/// Writes the folder, and repeats `course apply` until it succeeds.
+/// Writes a course folder with these assignments, and retries `lectern-instructor course apply` until it succeeds.
 pub async fn apply(computer: &Computer, assignments: &[Assignment]) -> Result<(), String> {
     let header = format!("format = 2\nslug = '{COURSE}'\ntitle = 'Graded'\ntime_zone = 'UTC'\n");
     computer.write("course.toml", &(header + "[[group]]\nkey = 'homework'\n"))?;
-    // The page changes with the assignments, so that `apply` also uploads a file.
+    // Include the assignments' settings in a course page, so that changing them also makes `apply` upload a file.
     computer.write("materials/rules.md", &format!("# Rules\n\n```\n{assignments:#?}\n```\n"))?;
     for (number, assignment) in assignments.iter().enumerate() {
         computer.write(&format!("assignments/{}/task.md", slug(number)), &task(*assignment))?;
@@ -38,13 +38,14 @@ fn task(Assignment { points, days_late, late_percent }: Assignment) -> String {
     )
 }
 
-/// Fails if the course differs from the folder.
+/// Fails if the course on the server differs from the local course folder.
 pub async fn verify(computer: &Computer) -> Result<(), String> {
     let plan = until_ok(|| computer.run("lectern-instructor course plan . --json")).await?;
     verify_plan(&serde_json::from_str(&plan).map_err(|error| format!("{error}: {plan}"))?)
 }
 
-/// Only the policy may differ, because the instructor edits it on the server.
+/// Fails if the output of `course plan` lists any difference between the course folder and the server. Ignores changes
+/// to the grading policy on the server, because the simulated instructor edits it there.
 fn verify_plan(plan: &Value) -> Result<(), String> {
     let is_applied = ["changes", "not_deleted", "conflicts"].iter().all(|list| plan[list] == json!([]));
     let is_policy = |change: &Value| change["kind"] == "policy";
@@ -59,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn detects_difference_from_folder() {
+    fn verification_fails_if_course_differs_from_folder() {
         let clean =
             json!({"changes": [], "not_deleted": [], "conflicts": [], "changed_on_server": [{"kind": "policy"}]});
         assert_eq!(verify_plan(&clean), Ok(()));

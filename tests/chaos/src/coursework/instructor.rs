@@ -1,5 +1,5 @@
-//! An instructor who grades work and changes rules. Each change is repeated until it is acknowledged, so the model
-//! always has the facts that the server must have.
+//! A simulated instructor who grades work and changes rules. Each change is retried until the server acknowledges it,
+//! so the server must always have the same data as the reference model in `model.rs`.
 
 use std::fmt::Write as _;
 use std::time::{Duration, Instant};
@@ -17,13 +17,13 @@ use crate::school::School;
 use crate::service::Answer;
 use crate::workload::World;
 
-/// The course is so large that a recalculation takes several log entries. Faults can then interrupt it.
+/// Enough students that recalculating their grades takes several Raft log entries, so that faults can interrupt it.
 const STUDENTS: usize = 150;
 const FIRST_ASSIGNMENTS: usize = 5;
 const MAX_ASSIGNMENTS: usize = 10;
 const MAX_DAYS_LATE: u32 = 4;
 const GRADING_INTERVAL: Duration = Duration::from_millis(500);
-/// How long a comparison waits for a recalculation while faults are active.
+/// How long to wait for a node's recalculated gradebook while faults are active. After that, the comparison is skipped.
 const COMPARE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout for reading the gradebook, which is slow on a busy machine.
 const READ_TIMEOUT: Duration = Duration::from_secs(20);
@@ -36,7 +36,8 @@ enum Step {
     Extend,
     ChangePolicy,
     ApplyFolder,
-    /// Comparing only at the end would miss wrong grades that a later recalculation corrects.
+    /// Compares a node's gradebook with the expected grades. Doing so only at the end of the run would miss wrong
+    /// grades that a later recalculation corrects.
     Compare,
 }
 
@@ -84,7 +85,8 @@ impl Instructor {
         Ok(instructor)
     }
 
-    /// Takes every kind of step at least once, and goes on until `world` is stopped. Then verifies every node.
+    /// Runs the `STEPS` in random order until `world` is stopped, but each at least once. Then verifies every node's
+    /// gradebook.
     pub async fn run(&mut self, world: &World<School>) -> Result<(), String> {
         let (token, mut steps) = (world.service.admin_token(), STEPS);
         for taken in (0..).take_while(|taken| *taken < STEPS.len() || !world.is_stopped()) {
@@ -129,7 +131,8 @@ impl Instructor {
         Ok(())
     }
 
-    /// Submits work for the student, unless there is some. Returns its position among the student's submissions.
+    /// Submits the assignment for the current student, unless already submitted. Returns the submission's index in the
+    /// student's `submissions`.
     async fn submit_once(&mut self, assignment: usize) -> Result<usize, String> {
         let days_late = self.model.days_late(self.student, assignment);
         let submissions = &mut self.model.students[self.student].submissions;
@@ -172,7 +175,8 @@ impl Instructor {
         call(&self.client, request).await.map(drop)
     }
 
-    /// Gives the student more time for an assignment, unless it is on time or has an extension.
+    /// Gives the current student an extension for a random assignment, unless its due date doesn't make their work late
+    /// or they already have an extension.
     async fn extend(&mut self) -> Result<(), String> {
         let assignment = self.dice.index(self.model.assignments.len());
         let before = self.model.days_late(self.student, assignment);
@@ -230,7 +234,8 @@ impl Instructor {
         if assignments.len() < MAX_ASSIGNMENTS && self.dice.chance(20) {
             assignments.push(random_assignment(&mut self.dice));
         }
-        // The program outlasts most faults of nodes. To leave a folder half applied, kill it at a random moment.
+        // `course apply` survives most node faults. To test a half-applied course folder, kill the command at a random
+        // moment and run it again.
         let lifetime = self.apply_time * self.dice.below_u32(150) / 100;
         let begun = Instant::now();
         if let Ok(result) = tokio::time::timeout(lifetime, folder::apply(&self.computer, assignments)).await {
@@ -245,7 +250,8 @@ impl Instructor {
         Ok(())
     }
 
-    /// Compares a node's gradebook with the model. Returns false if the node has no finished gradebook in time.
+    /// Compares a node's gradebook with the expected grades, and fails if they differ. Returns false if the node is
+    /// still unavailable or recalculating after `timeout`.
     async fn compare(&mut self, node: u32, token: &str, timeout: Duration) -> Result<bool, String> {
         let begun = Instant::now();
         while begun.elapsed() < timeout {

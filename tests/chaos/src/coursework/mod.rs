@@ -23,7 +23,7 @@ use crate::retry::call_with_retries;
 use crate::school::School;
 use crate::workload::World;
 
-/// The number of acknowledged changes and of comparisons, by kind.
+/// Counters for the run's report, such as the number of acknowledged grades or pushes, by name.
 pub type Counts = BTreeMap<&'static str, usize>;
 
 /// The workload that tests grades, course folders and git.
@@ -33,7 +33,7 @@ pub struct Coursework {
 }
 
 impl Coursework {
-    /// Creates the course and the clones. The users' files go into `home`.
+    /// Creates the instructor's course and the student's git clones. Both users' files go into `home`.
     pub async fn begin(
         school: &School,
         nodes: Nodes,
@@ -61,7 +61,7 @@ impl Coursework {
     }
 }
 
-/// Sends a request until it is answered. The error names the method.
+/// Sends a request, retrying transient errors. Prefixes any error message with the gRPC method's path.
 async fn call<Q: Call>(client: &Client, request: Q) -> Result<Q::Response, String> {
     call_with_retries(client, request).await.map_err(|error| format!("{}: {error}", Q::PATH))
 }

@@ -1,4 +1,5 @@
-//! Calculates a gradebook from the acknowledged facts and the current rules. It shares no code with the server.
+//! A reference model that calculates the expected gradebook from the changes that the server has acknowledged. It
+//! shares no code with the server.
 //!
 //! All work is submitted on the same day in the past, so clock faults don't affect it. A due date is therefore given as
 //! the number of days by which it makes that work late.
@@ -10,7 +11,7 @@ use lectern_client::v1;
 /// The number of score units in one point.
 pub const POINT: i64 = 10_000;
 
-/// A course's facts and rules.
+/// The data that determines a course's expected grades.
 #[derive(Clone, Debug, Default)]
 pub struct Model {
     pub policy: Policy,
@@ -20,11 +21,12 @@ pub struct Model {
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Policy {
-    /// The deduction per day, in percent of the points possible. It must be above 0, and never add up to 100.
+    /// The deduction per late day, in percent of the points possible. It must be above 0, and the total deduction for a
+    /// submission must stay below 100.
     pub late_percent: u32,
     pub late_days: u32,
     pub missing_percent: u32,
-    /// The calculated column is the sum of all scores, multiplied by this number.
+    /// The gradebook has one calculated column, whose formula is this factor times the sum of all scores.
     pub factor: u32,
 }
 
@@ -32,7 +34,7 @@ pub struct Policy {
 pub struct Assignment {
     pub points: u32,
     pub days_late: u32,
-    /// The deduction per day under the assignment's own late rule, which accepts no late days.
+    /// The deduction per day, if the assignment has its own late rule. Free late days can't be spent under that rule.
     pub late_percent: Option<u32>,
 }
 
@@ -40,14 +42,14 @@ pub struct Assignment {
 pub struct Student {
     /// In the order of submission, with at most one per assignment.
     pub submissions: Vec<Submission>,
-    /// The lateness under the student's extensions, by assignment.
+    /// For each assignment with an extension, how many days late the work is under the extended due date.
     pub extensions: BTreeMap<usize, u32>,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub struct Submission {
     pub assignment: usize,
-    /// The lateness on the receipt.
+    /// How many days late the work was under the due date that applied when it was submitted.
     pub days_late: u32,
     /// The grader's points, before deductions.
     pub given: Option<u32>,
@@ -68,7 +70,7 @@ impl Assignment {
 }
 
 impl Model {
-    /// Returns the lateness under a student's current due date.
+    /// Returns how many days late a student's work is under the current due date, including any extension.
     pub fn days_late(&self, student: usize, assignment: usize) -> u32 {
         let of_class = self.assignments[assignment].days_late;
         self.students[student].extensions.get(&assignment).map_or(of_class, |days| of_class.min(*days))
@@ -152,13 +154,13 @@ mod tests {
     }
 
     #[test]
-    fn accepts_correct_gradebook() {
+    fn verification_accepts_correct_gradebook() {
         let (model, book) = example();
         assert_eq!(model.verify(&book), Ok(3));
     }
 
     #[test]
-    fn detects_lost_changes() {
+    fn verification_detects_changes_missing_from_gradebook() {
         let changes: [fn(&mut Model); 11] = [
             |model| model.policy.late_percent = 20,
             |model| model.policy.late_days = 4,
@@ -180,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_damaged_rows() {
+    fn verification_detects_damaged_gradebook_rows() {
         let damages: [fn(&mut v1::GradebookRow); 4] = [
             |row| row.cells.swap(0, 1),
             |row| row.cells[0].frozen = true,

@@ -19,7 +19,7 @@ const PUSH_INTERVAL: Duration = Duration::from_secs(4);
 pub struct Pushes {
     laptop: Computer,
     desktop: Computer,
-    /// Makes the final clone.
+    /// A third computer, which clones the repository at the end to check that no pushed commit was lost.
     verifier: Computer,
 }
 
@@ -34,10 +34,11 @@ impl Pushes {
         });
         let (course, slug) = (COURSE.into(), ASSIGNMENT.into());
         call(school.admin(), v1::CreateAssignmentRequest { course, slug, settings, ..Default::default() }).await?;
-        // Student 0 fills disks with drafts, and may run out of storage.
+        // Use student 1. Another workload uploads drafts as student 0 to fill the disks, which may exhaust that
+        // student's storage quota.
         let computer = |name| installation.computer(&home.join(name), school.student(1));
         let pushes = Self { laptop: computer("laptop")?, desktop: computer("desktop")?, verifier: computer("clone")? };
-        // Fail at once if git is missing, because cloning is retried for minutes.
+        // Check that git is installed. Otherwise the clones below would be retried for minutes before failing.
         pushes.laptop.run("git --version").await?;
         tokio::try_join!(clone(&pushes.laptop), clone(&pushes.desktop))?;
         Ok(pushes)
@@ -66,7 +67,8 @@ async fn push_loop(computer: &Computer, file: &str, world: &World<School>) -> Re
     let mut pushed = Vec::new();
     while pushed.is_empty() || !world.is_stopped() {
         commit(computer, file, pushed.len()).await?;
-        // Verify before each push, because the push would restore a lost commit.
+        // Check the server's history before pushing. If the server has lost a commit, the push would restore it and
+        // hide the bug.
         until_ok(|| computer.run("git fetch")).await?;
         verify(computer, &pushed).await?;
         pushed.push(until_ok(|| merge_and_push(computer)).await?);
@@ -109,7 +111,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn detects_lost_commit() {
+    async fn verification_detects_lost_commit() {
         let home = tempfile::tempdir().unwrap();
         let installation = Installation { bin: home.path().into(), endpoints: Vec::new(), ca: None };
         let computer = installation.computer(home.path(), "").unwrap();

@@ -78,9 +78,10 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     let is_graded = checker::settings(&version).scores() == CheckScores::Grade;
     match source {
         TotalSource::Assignment if is_graded && largest > total => {
-            // A grade can be at most twice the assignment's points. Tests that are worth more than this limit must be
-            // using a different scale, so the grade is withheld. This applies even if most of the tests failed to load
-            // in this run. Instructors are notified of each withheld grade.
+            // A grade can be at most twice the assignment's points. Tests that are worth more than that must be using a
+            // different scale (e.g. 100 for a 10-point assignment), so their score isn't entered as a grade. Compare
+            // the largest maximum reported so far, because most tests may have failed to load in this run. Instructors
+            // are notified of each withheld grade.
             let fits = largest <= total.saturating_mul(2);
             notify_exceeded(tx, check, !fits || largest > largest_before)?;
             Ok(if fits { total } else { largest })
@@ -91,7 +92,7 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
             Ok(assignment.as_ref().map_or(0, points_possible))
         }
         TotalSource::Reports if (1..total).contains(&total::of_version(&version, largest_before)) => {
-            // Earlier results were out of a smaller total.
+            // This result raised the total. Tell the instructors, because earlier results used a smaller one.
             notify_exceeded(tx, check, true)?;
             Ok(total)
         }
@@ -99,8 +100,8 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
     }
 }
 
-/// Notifies the instructors that the tests are worth more than the total. The notification is only repeated if `again`
-/// is set.
+/// Notifies the instructors that the tests are worth more points than the checker's total (its maximum score). If they
+/// were notified before, only notifies them if `again` is set.
 fn notify_exceeded(tx: &mut Tx<'_, '_>, check: &CheckRecord, again: bool) -> StoreResult<()> {
     let now_ms = tx.now_ms();
     storage::notify_instructors(tx, check, |checker| {

@@ -1,7 +1,7 @@
 //! Trial runs. A runner tries each new checker version once, without a submission, and reports what it finds.
 //!
-//! Trials take priority over checks, because a trial prepares the tests and pins their image. A trial may take an hour,
-//! so it gets a long lease. The lease ends early if the runner process is gone.
+//! Trials run before checks of submissions, because a trial prepares the tests and pins their container image. A trial
+//! may take an hour, so the runner gets a long lease on it. The lease ends early if the runner process is gone.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{CheckLeaseRecord, CheckerRecord, FileRecord, FileUse};
@@ -16,17 +16,17 @@ use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of queued trials. If the queue is full, the oldest trial is dropped.
 const MAX_WAITING: usize = 200;
-/// The number of leases without a result after which a trial fails.
+/// A trial fails after runners have leased it this many times without reporting a result.
 const MAX_TRIES: u32 = 3;
 /// How long a lease lasts if its runner process stays alive.
 const LEASE_MS: i64 = 3 * 60 * 60 * 1000;
 /// The maximum number of problems stored for a trial. Notes have the same limit.
 const MAX_FINDINGS: usize = 20;
-/// The maximum length of a finding.
+/// The maximum length of one problem or note in a trial's report.
 const MAX_FINDING_BYTES: usize = 5_000;
 
-/// Queues a trial of the checker's newest version, unless it is removed or waits for approval. The caller stores
-/// `record`.
+/// Queues a trial run of the checker's newest version, unless the checker was removed or still needs approval. The
+/// caller must store the updated `record`.
 pub(crate) fn restart(tx: &mut Tx<'_, '_>, record: &mut CheckerRecord) -> StoreResult<()> {
     if tx.context.feature_level < PREPARATION {
         return Ok(());
@@ -57,7 +57,8 @@ pub(crate) fn dequeue(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<(
     leases::change_runner(tx, NO_ID, |all| all.trial_assignment_ids.retain(|id| id != assignment_id))
 }
 
-/// Returns the first checker whose queued trial isn't already running on a process in `alive`.
+/// Returns the next checker that needs a trial run. Skips trials that are still leased to a live runner process, i.e.
+/// one listed in `alive`.
 pub(crate) fn next(store: &dyn Store, alive: &[String], now_ms: i64) -> StoreResult<Option<CheckerRecord>> {
     for assignment_id in queued(store)? {
         let Some(record) = store.record(tables::Checkers, &key1(&assignment_id))? else { continue };
@@ -69,7 +70,7 @@ pub(crate) fn next(store: &dyn Store, alive: &[String], now_ms: i64) -> StoreRes
     Ok(None)
 }
 
-/// Leases the next trial to one of the actor's processes.
+/// Leases the next queued trial to `process`, which is one of the calling runner's processes.
 pub(crate) fn lease(tx: &mut Tx<'_, '_>, process: &str, alive: &[String]) -> StoreResult<Option<CheckLease>> {
     let Some(mut record) = next(&*tx.store, alive, tx.now_ms())? else { return Ok(None) };
     if record.trial_tries >= MAX_TRIES {

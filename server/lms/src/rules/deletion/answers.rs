@@ -4,9 +4,9 @@
 //! and work. Redaction replaces the answer with a refusal. The key stays, so a repeated request is still not executed
 //! twice.
 //!
-//! If a client gets this refusal for a pledge or a submission, the client starts again with new keys. The student would
-//! then lose the submission time, or submit twice. Answers to pledges and submissions are therefore only replaced if
-//! the caller is erased or the course is deleted.
+//! If a client gets this refusal for a submission or a pledge (which fixes the submission time before the upload), it
+//! starts again with new keys. The student would then lose the submission time, or submit twice. Answers to pledges and
+//! submissions are therefore only replaced if the caller is erased or the course is deleted.
 //!
 //! One scan of the recorded answers serves all pending deletions. Deletions that happen during a scan are all handled
 //! by the next scan.
@@ -30,15 +30,17 @@ use crate::store::refusal::Reason;
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// The number of records that one step reads.
+/// The number of stored responses that the redaction job reads per batch.
 const BATCH: usize = 1_000;
-/// The scan's id in the schedule. This id must sort before the cleanup job's id, so that the scan runs first. The
-/// cleanup job adds people and courses to the scan's schedule entry, but an `Advance` reads all its entries up front.
-/// If the scan ran second, it would use its outdated entry and overwrite those additions.
+/// The redaction job's id in the schedule. It must sort before the id of the job in `cleanup.rs`, so that redaction
+/// runs first.
+///
+/// The cleanup job adds people and courses to the redaction job's schedule entry. But an `Advance` command reads all
+/// due entries before running any. If redaction ran second, it would use an outdated entry and lose those additions.
 const SCHEDULE_ID: &[u8] = b"answers";
 
-/// Schedules the redaction of answers about a person in the given courses. An empty `user_id` means that the courses
-/// themselves were deleted.
+/// Schedules the redaction of stored responses that mention an erased person in the given courses. An empty `user_id`
+/// means that the courses themselves were deleted.
 ///
 /// `index` is the log index of the erasure or deletion.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>, index: u64) -> StoreResult<()> {
@@ -81,7 +83,7 @@ fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) {
     schedule::at(tx, schedule::LOW_PRIORITY, SCHEDULE_ID, ScheduleRecord { what: Some(What::Redaction(job)) });
 }
 
-/// Redacts the next batch of answers. Returns the number of records read.
+/// Redacts the next batch of stored responses. Returns the number of records read.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) -> StoreResult<usize> {
     let ScheduledRedaction { current, next, after_key } = job;
     let subjects = current.unwrap_or_default();
@@ -114,11 +116,11 @@ fn encode_outcome(result: outcome::Result) -> Vec<u8> {
     Outcome { result: Some(result), rows: Vec::new() }.encode_to_vec()
 }
 
-/// What happens to a recorded answer.
+/// How to redact a command's stored response.
 enum Action {
     Keep,
     Refuse,
-    /// The answer becomes this encoded response.
+    /// Replace the stored response with this encoded one.
     Replace(Vec<u8>),
 }
 
@@ -133,8 +135,8 @@ fn classify(
     {
         return Ok(Action::Refuse);
     }
-    // A record doesn't store its command. So use the recorded answer to recognise a command that was part of submitting
-    // work.
+    // Clients must still be able to retry the steps of submitting work. The record doesn't say which command it belongs
+    // to, so recognise those steps by their response.
     match Outcome::decode(&*record.outcome).unwrap_or_default().result {
         Some(outcome::Result::Refusal(refusal)) if refusal.reason == Reason::ChunksMissing.as_str() => {
             return Ok(Action::Keep);
@@ -158,7 +160,8 @@ fn is_pledge(bytes: &[u8]) -> bool {
     pledge.is_some_and(|it| is_id(&it.pledge_id) && it.upload.is_some_and(|upload| is_id(&upload.upload_id)))
 }
 
-/// Returns the assignment's id and the response, if the bytes are the response to the caller's submission.
+/// Decodes `bytes` as the response to a submission by `caller_id`. Returns the assignment's id and the response, or
+/// `None` if the bytes are anything else.
 fn decode_submit(bytes: &[u8], caller_id: &str) -> Option<(String, v1::SubmitResponse)> {
     let response = v1::SubmitResponse::decode(bytes).ok()?;
     let (person, assignment_id) = match (&response.submission, &response.extension_request) {
@@ -196,7 +199,7 @@ fn classify_submit(
     Ok(if response.encoded_len() == length { Action::Keep } else { Action::Replace(response.encode_to_vec()) })
 }
 
-/// Returns true if an answer may quote an erased person or a deleted course.
+/// Returns true if a stored response may contain data about an erased person or a deleted course.
 fn may_quote(
     store: &dyn Store,
     subjects: &RedactionSubjects,

@@ -79,7 +79,8 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
     Ok(rows.into_iter().map(|(key, _)| key).collect())
 }
 
-/// Returns true if the audit entry is so recent that the responses to commands from that time may still be stored.
+/// Returns true if the audited deletion is recent enough that responses from before it may still be stored for retries.
+/// Such responses need redacting.
 fn is_recent(tx: &Tx<'_, '_>, entry: &AuditRecord) -> bool {
     entry.at_ms > tx.now_ms() - 2 * IDEMPOTENCY_MS
 }

@@ -10,8 +10,8 @@ use crate::rules::level9::{lateness_recalc, missing};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
 
-/// Reduces lateness and updates the scores for missing work. Returns the number of students visited and the amount of
-/// work done.
+/// Applies the assignment's current dates to a batch of students: makes attempts less late if the due date was
+/// postponed, and gives or removes scores for missing work. Returns the number of students visited and the work done.
 pub(crate) fn run(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,

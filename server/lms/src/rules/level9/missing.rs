@@ -14,8 +14,8 @@ use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, tables};
 
-/// Gives the policy's score to each student whose work is missing. Schedules another sweep if other students' work may
-/// become missing later.
+/// Gives `percent` of the points possible to each student whose work is missing. If other students' work may become
+/// missing later, schedules another check for that time.
 pub(crate) fn apply_policy(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -48,8 +48,8 @@ pub(crate) fn apply_policy(
     Ok(())
 }
 
-/// Returns the students who have a missing-work score that the current dates don't justify. The dates are compared with
-/// the time of the student's first submission, or with the current time if there is none.
+/// Returns the students who have a score for missing work, but whose work no longer counts as missing, e.g. after an
+/// extension. The dates are compared with the time of the student's first submission, or else with the current time.
 pub(crate) fn no_longer_missing<'s>(
     tx: &Tx<'_, '_>,
     course: &CourseRecord,

@@ -1,6 +1,7 @@
 //! Calculates grades as releases 0.1 and 0.2 did, for clusters below feature level 10 and for replaying their logs.
 //!
-//! The hash chain covers every write, so this code must not change. It can be deleted once `levels::FLOOR` reaches 10.
+//! This code must keep writing exactly the same bytes: nodes hash every write, so old and new nodes would otherwise
+//! diverge. It can be deleted once `levels::FLOOR` reaches 10.
 
 pub(crate) mod deadline_sweep;
 pub(crate) mod grading;

@@ -62,8 +62,8 @@ pub(crate) fn enter(
     // Calculate the deduction after selecting the attempt, because late days are only spent on the counted attempt.
     let points_deducted = grade::late_deduction(&*tx.store, assignment, user_id, kept.attempt, kept.waived, score)?;
     let auto_post = grade::posts_automatically(assignment) && quiz_settings.scores() == ResultsWhen::AfterAttempt;
-    // An automatic score for missing work may be posted even if the quiz hides its scores. The grade that replaces that
-    // score must not become posted as a result.
+    // A grade normally stays posted when it is replaced. But a score for missing work (attempt 0) may be posted even if
+    // the quiz hides its scores. Inheriting that state would reveal the quiz score.
     let inherits_posted_state = |before: &&GradeRecord| auto_post || before.attempt > 0;
     let (posted, posted_at_ms) =
         grade::posting_state(auto_post, before.as_ref().filter(inherits_posted_state), tx.now_ms());

@@ -1,4 +1,4 @@
-//! Changes which attempt counts, and spends the student's late days on that attempt instead.
+//! Changes which attempt counts for the grade, and moves the student's late days to that attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 
@@ -33,7 +33,7 @@ pub(crate) fn set_counted(
     Ok((before, after))
 }
 
-/// Decides again which attempt counts, after the student's attempts have become less late.
+/// Decides again which attempt counts for the grade, after the student's due date has been postponed.
 ///
 /// Never overrides a student's own choice. Doesn't affect quizzes either, because they select the attempt by score.
 pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {

@@ -25,12 +25,12 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
-/// The size of the batch that runs within the command. It covers a small course.
+/// The size of the first batch, which runs as part of the command that changed the rules. A small course fits in it.
 const FIRST_BATCH: BatchSize = BatchSize { students: 250, work: 500 };
 /// The size of the batches that run as jobs. It is small, because submissions wait while a batch is applied.
 const LATER_BATCH: BatchSize = BatchSize { students: 100, work: 100 };
-/// The cost of a cell or attempt in the work budget of scheduled jobs. A full batch uses up the budget, so that
-/// submissions wait for one batch at most.
+/// How much each gradebook cell or attempt counts against the work budget that scheduled jobs share. One full batch
+/// uses up that budget, so a submission never waits for more than one batch.
 const WEIGHT: usize = 20;
 
 /// The limits of one batch.
@@ -38,7 +38,7 @@ const WEIGHT: usize = 20;
 struct BatchSize {
     /// The maximum number of students.
     students: usize,
-    /// The maximum number of cells plus attempts. A batch may exceed this to finish its last student.
+    /// The maximum number of gradebook cells plus attempts to read. A batch may exceed this to finish its last student.
     work: usize,
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn late_rules_changed(
     queue(tx, ScheduledRecalculation { skip_on_time: true, ..job(course_id) }, students)
 }
 
-/// Queues a recalculation of an assignment whose points were `former_points` until now.
+/// Queues a recalculation after an assignment's points possible have changed. `former_points` is the old value.
 pub(crate) fn points_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -74,7 +74,7 @@ pub(crate) fn points_changed(
     queue(tx, ScheduledRecalculation { assignment_ids, former_points, ..job(&assignment.course_id) }, None)
 }
 
-/// Returns a recalculation of a whole course.
+/// Builds a job that recalculates all grades in a course.
 pub(crate) fn job(course_id: &str) -> ScheduledRecalculation {
     ScheduledRecalculation { course_id: course_id.into(), ..ScheduledRecalculation::default() }
 }
@@ -103,7 +103,8 @@ pub(crate) fn queue(
     Ok(())
 }
 
-/// Takes the queued recalculations, and adds those for teammates. `lower` is the command's consent.
+/// Removes and returns the recalculations that the current command has queued, plus further ones for affected
+/// teammates. `lower` says whether they may lower posted grades.
 pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Result<Vec<ScheduledRecalculation>> {
     let index = tx.context.index;
     let mut jobs: Vec<_> =
@@ -133,8 +134,8 @@ pub(crate) fn start(tx: &mut Tx<'_, '_>, lower: bool) -> Result<()> {
     Ok(())
 }
 
-/// Revokes the permission to lower posted grades from any running recalculation that overlaps with `job`. Its remaining
-/// batches will use the new rules, but the permission was only given for the earlier change.
+/// Stops running recalculations from lowering posted grades if they share an assignment with `job`. Their remaining
+/// batches will use the newest rules, but lowering was only allowed for the earlier rule change.
 fn withdraw_consent(tx: &mut Tx<'_, '_>, job: &ScheduledRecalculation) -> StoreResult<()> {
     let prefix = key1(&job.course_id);
     for (key, running) in tx.store.records(tables::Recalculations, &prefix, None, Order::Ascending, usize::MAX)? {
@@ -146,7 +147,7 @@ fn withdraw_consent(tx: &mut Tx<'_, '_>, job: &ScheduledRecalculation) -> StoreR
     Ok(())
 }
 
-/// Runs a scheduled batch. Returns its cost in the work budget of jobs.
+/// Runs one batch of a scheduled recalculation. Returns how much of the scheduler's work budget it used.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRecalculation) -> Result<usize> {
     Ok(run_batch(tx, job, LATER_BATCH)? * WEIGHT)
 }
@@ -196,7 +197,8 @@ pub(crate) fn next_students(
     rest.filter_map(|user_id| enrollment::find(store, course_id, user_id).transpose()).take(limit).collect()
 }
 
-/// Settles `students` until `max_work` is reached. Returns how many were visited, and the work done.
+/// Recalculates the grades of `students`, stopping after about `max_work` gradebook cells and attempts. Returns the
+/// number of students visited, and the number of cells and attempts read.
 pub(crate) fn settle_students(
     tx: &mut Tx<'_, '_>,
     job: &ScheduledRecalculation,
@@ -232,7 +234,8 @@ pub(crate) fn settle_students(
             batch.push((student.user_id.clone(), targets));
         }
     }
-    // The order of the audit entries must not reveal who has which anonymous number.
+    // With anonymous grading, shuffle the students. Otherwise the order of the audit entries would reveal who has which
+    // anonymous number.
     if let Some(anonymous) = assignments.iter().find(|it| anonymous::is_active(it)) {
         anonymous::shuffle(&*tx.store, anonymous, &mut batch, |(user_id, _)| user_id)?;
     }

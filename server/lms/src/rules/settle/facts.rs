@@ -1,4 +1,4 @@
-//! Reads the facts and rules for one student's work on one assignment.
+//! Reads everything that determines one student's grade for one assignment: attempts, scores and grading rules.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -23,29 +23,29 @@ use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
-/// Why a student's work is settled.
+/// The reason for recalculating a student's grade.
 pub(super) enum Cause<'a> {
     /// A grader, a rubric or tests gave this score.
     Given(&'a GradeRecord),
-    /// An attempt, a choice or a quiz result changed, so an automatic score is a new score.
+    /// The student's attempts, chosen attempt or quiz result changed. An automatic score is treated as newly entered.
     Work {
         /// Whether the automatic score may fall even if it is posted.
         lower: bool,
-        /// Whether a quiz's score replaces a typed one.
+        /// Whether the quiz's score replaces a score that a person entered.
         replace_person: bool,
     },
     /// The rules changed.
     Rules(RuleChange),
     /// Time has passed, or other work of the student has changed.
     Refresh,
-    /// The work is only read.
+    /// The score is only being explained to a user. Nothing is written.
     Explain,
 }
 
-/// The terms of a change of rules.
+/// Options for recalculating grades after a rule change.
 #[derive(Clone, Copy, Default)]
 pub(super) struct RuleChange {
-    /// If posted grades may fall, the log index of the consent.
+    /// The log index of the command that allowed lowering posted grades, or `None` if they must not be lowered.
     pub lower_since: Option<u64>,
     pub unfreeze: bool,
     /// The points possible before the change, if they changed.
@@ -102,16 +102,16 @@ pub(super) struct Facts<'a> {
     pub assignment: &'a AssignmentRecord,
     pub cell: Cell,
     pub grade: Option<GradeRecord>,
-    /// The new score that replaces `grade`.
+    /// The grade that is being entered, if any. It replaces the stored `grade`.
     pub given: Option<GradeRecord>,
     pub counted: Option<CountedRecord>,
-    /// The attempts that were read, by number. Includes the last one.
+    /// The submissions by attempt number. Always includes the latest, but may omit those that can't affect the grade.
     pub submissions: BTreeMap<u32, SubmissionRecord>,
     /// The graders' feedback on each attempt at a quiz.
     pub quiz_feedback: BTreeMap<u32, String>,
-    /// Whether a quiz has written answers that must be scored first.
+    /// Whether the quiz grade is waiting for a person to score written answers.
     pub awaits_answers: bool,
-    /// When the work may become missing.
+    /// When to check again whether the work counts as missing.
     pub recheck_at_ms: Option<i64>,
 }
 
@@ -157,9 +157,9 @@ impl<'a> Facts<'a> {
             facts.add_quiz(store, user_id, replace_person, &mut work)?;
         } else {
             work.selection = facts.selection(&work, best_counts);
-            // `checks/scores.rs` normally enters test results. But a rule change can make a different attempt count.
-            // Read the results here in that case, so that the new score shows up in previews and the grade can be
-            // frozen if it would fall.
+            // Test results normally become grades in `checks/scores.rs`. But a rule change can make a different attempt
+            // count, and that attempt has its own result. Read the results here too, so that previews show the new
+            // score and a posted grade can be frozen instead of lowered.
             let is_frozen = facts.given.is_none() && facts.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
             let reads_results =
                 checker.is_some_and(|checker| !checker.stopped) && (is_frozen || matches!(cause, Cause::Rules(_)));
@@ -222,7 +222,8 @@ impl<'a> Facts<'a> {
     fn read_submissions(&mut self, store: &dyn Store, user_id: &str, all: bool) -> StoreResult<()> {
         let assignment_id = &self.assignment.assignment_id;
         let prefix = key2(assignment_id, user_id);
-        // An attempt may hold a long text, and the last one is usually enough.
+        // Unless all attempts are needed, read one at a time, newest first. Each may contain a long text, and the
+        // newest is usually enough.
         let page = if all { limits::ATTEMPTS_SCANNED } else { 1 };
         let (mut after, mut on_time_ms) = (None::<Vec<u8>>, None);
         while self.submissions.len() < limits::ATTEMPTS_SCANNED {
@@ -230,7 +231,7 @@ impl<'a> Facts<'a> {
             let mut is_done = all || rows.is_empty();
             for (key, submission) in rows {
                 on_time_ms = on_time_ms.max((!submission.late).then_some(submission.submitted_at_ms));
-                // Stop once all unread attempts are older than an on-time attempt, which takes precedence over them.
+                // Attempts older than an on-time attempt aren't selected, so stop once only such attempts remain.
                 is_done |= on_time_ms.is_some_and(|on_time_ms| submission.stamped_at_ms <= on_time_ms);
                 after = Some(key);
                 self.submissions.insert(submission.attempt, submission);
@@ -287,7 +288,8 @@ impl<'a> Facts<'a> {
     }
 
     fn selection(&self, work: &Work, best_counts: bool) -> Selection {
-        // A posted grade keeps later attempts from counting, until an extension turns one of them from late to on time.
+        // Posting a grade can pin the graded attempt as the one that counts. Ignore that pin if an extension has since
+        // turned a later attempt from late to on time.
         let is_released = |choice: &CountedRecord| {
             let is_extended = |it: &Attempt| it.number > choice.attempt && it.receipt_late && !work.is_late(it);
             choice.chosen_by() == ChosenBy::Posting && work.attempts.iter().any(is_extended)
@@ -299,7 +301,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// If tests filled the whole rubric and another attempt counts now, uses that attempt's rubric total as the score.
+    /// Updates a rubric score that came entirely from automated tests. If a different attempt now counts, uses the
+    /// rubric total from that attempt's test results.
     fn follow_rubric_tests(&self, store: &dyn Store, user_id: &str, work: &mut Work) -> StoreResult<()> {
         let Some(graded) = self.record().filter(|it| it.by_rubric && grade::is_by_checker(it)) else { return Ok(()) };
         let attempt = derive::derive(std::slice::from_ref(&*work), &Bank::new())[0].counted;
@@ -317,7 +320,7 @@ impl<'a> Facts<'a> {
         let prefix = key2(&self.assignment.assignment_id, user_id);
         let (mut unscored, last) = (Vec::new(), self.last_attempt());
         for (_, taken) in store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)? {
-            // A reopened attempt counts only until its continuation ends.
+            // Reopening a quiz attempt continues it as a new attempt. Skip the original once the new one has ended.
             if taken.reopened && taken.attempt < last {
                 continue;
             }
@@ -354,7 +357,8 @@ impl<'a> Facts<'a> {
         Ok(())
     }
 
-    /// Adds the points for missing work. A score that a bulk change has set replaces the policy's.
+    /// Sets the score for missing work in `work`. It comes from the grading policy, unless a bulk grade change (e.g. a
+    /// curve) has adjusted it.
     fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> Result<()> {
         let Some(settings) = &self.assignment.settings else { return Ok(()) };
         let by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));

@@ -13,7 +13,7 @@ use crate::store::keys::key2;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Rows, StoreExt, lookup};
 
-/// Returns a policy that deducts `percent` a day after `late_days`.
+/// Returns a policy that gives each student `late_days` free late days, and deducts `percent` for each further day.
 pub(super) fn daily(percent: u32, late_days: u32) -> GradingPolicy {
     let late = v1::LatePolicy { deduct: percent * 100, interval: LateInterval::Day.into(), floor: 0 };
     GradingPolicy { late: Some(late), late_days, ..GradingPolicy::default() }
@@ -79,7 +79,7 @@ pub(super) fn update(class: &Class, slug: &str, lower: bool, change: impl FnOnce
     })
 }
 
-/// Changes Ada's extension. It always grants an extra attempt, so it is never empty.
+/// Builds a request that changes Ada's extension. It includes an extra attempt, so that its settings are never empty.
 pub(super) fn extend(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut OverrideSettings)) -> Request {
     let key = key2(&assignment(class, slug).assignment_id, &class.ada);
     let before = class.world.store.record(tables::Overrides, &key).unwrap().unwrap_or_default();
@@ -100,7 +100,7 @@ pub(super) fn recalculate(lower: bool) -> Request {
     Request::RecalculateGrades(v1::RecalculateGradesRequest { course: "cs101".into(), lower, ..Default::default() })
 }
 
-/// Returns all pages of a preview as one.
+/// Previews rule changes, and merges all pages of the result into one response.
 pub(super) fn preview(class: &Class, changes: &[Request]) -> v1::PreviewRuleChangesResponse {
     let changes = changes.iter().map(|request| v1::RuleChange { request: Some(request.clone()) }).collect();
     let mut request = v1::PreviewRuleChangesRequest { course: "cs101".into(), changes, page_token: String::new() };
@@ -119,7 +119,7 @@ pub(super) fn preview(class: &Class, changes: &[Request]) -> v1::PreviewRuleChan
     }
 }
 
-/// Makes a change without running its later batches.
+/// Sends a rule change as the instructor. Only the first batch of the resulting grade recalculation runs.
 pub(super) fn send(class: &mut Class, request: Request) {
     let body = match request {
         Request::UpdateAssignment(it) => Body::UpdateAssignment(it),
@@ -141,7 +141,7 @@ pub(super) fn send(class: &mut Class, request: Request) {
     assert!(matches!(result, Some(outcome::Result::Response(_))), "{result:?}");
 }
 
-/// Makes a change, and asserts that its preview named exactly the scores that changed. Returns the preview.
+/// Previews a rule change, applies it, and asserts that the scores changed exactly as previewed. Returns the preview.
 pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) -> v1::PreviewRuleChangesResponse {
     let scores = |class: &Class| -> std::collections::BTreeMap<_, _> {
         let grades = class.world.store.records(tables::Grades, &[], None, Order::Ascending, usize::MAX).unwrap();
@@ -172,7 +172,7 @@ pub(super) fn apply(class: &mut Class, request: impl FnOnce(&Class) -> Request) 
     previewed
 }
 
-/// Returns the tables that settling writes.
+/// Returns the rows of the tables in which a grade recalculation stores its results.
 pub(super) fn caches(class: &Class) -> [Rows; 5] {
     [Table::Grades, Table::Submissions, Table::Counted, Table::GradebookRows, Table::NeedsGrading]
         .map(|table| class.world.store.prefix(table, &[], None, Order::Ascending, usize::MAX).unwrap())

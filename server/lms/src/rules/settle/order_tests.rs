@@ -1,4 +1,4 @@
-//! Tests that the order of grading and changing rules never matters.
+//! Tests that the resulting grades are the same whether work is graded before or after a rule change.
 
 use std::collections::VecDeque;
 
@@ -28,13 +28,13 @@ enum Event {
     ForSubmitting(usize, bool),
     Excuse(usize, bool),
     Post(usize),
-    /// The daily deduction, the late days and the score for missing work change.
+    /// The grading policy changes. The fields are the daily deduction, the late days and the score for missing work.
     Policy(u32, u32, Option<u32>),
 }
 
 impl Event {
-    /// Returns the index of the event's queue. Events in one queue are never reordered. Two events share a queue if one
-    /// overwrites the other, or if their order affects a receipt.
+    /// Assigns the event to a numbered queue. The test shuffles events, but keeps their order within each queue. Two
+    /// events share a queue if one overwrites the other, or if their order affects a submission's receipt.
     fn queue(self) -> usize {
         match self {
             Self::Submit(..) | Self::Due(..) | Self::Extend(..) => 0,
@@ -139,7 +139,7 @@ fn gradebook(class: &Class) -> Vec<Cell> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, rng_seed: RngSeed::Fixed(37), ..ProptestConfig::default() })]
 
-    /// Also checks that each rule change matches its preview.
+    /// Runs the same events in two random orders. Also checks that each rule change has the effect that was previewed.
     #[test]
     fn grades_do_not_depend_on_event_order(
         events in prop::collection::vec(any_event(), 1..24),
@@ -148,8 +148,9 @@ proptest! {
         let mut results = Vec::new();
         for picks in &picks {
             let mut class = run(&events, picks);
-            // Removing a late waiver can take late days away from other work. That request has no option to lower
-            // posted grades, so the other grade may be frozen. Unfreeze it before comparing.
+            // If a grader stops waiving a late deduction, that work can take late days away from another assignment.
+            // `SetGrade` has no option to lower the other assignment's posted grade, so that grade may be frozen at its
+            // old value. Unfreeze it before comparing.
             if gradebook(&class).iter().any(|cell| cell.frozen) {
                 prop_assert!(events.iter().any(|event| matches!(event, Event::Post(_))));
                 apply(&mut class, |_| recalculate(true));

@@ -1,4 +1,4 @@
-//! Derives one student's grades, and freezes those that must not fall.
+//! Calculates one student's grades. A grade that must not be lowered is frozen at its stored value instead.
 
 use lectern_grading::derive::{self, Bank, Outcome, Score, Source, Work};
 use lectern_grading::points;
@@ -12,7 +12,7 @@ use crate::rules::settle::facts::{Cause, Facts, RuleChange, Rules};
 use crate::rules::settle::team_limits::TeamLimits;
 use crate::store::refusal::Result;
 
-/// How far a stored grade may move.
+/// Restricts how a recalculation may change a stored grade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Guard {
     /// The grade may rise or fall.
@@ -25,17 +25,18 @@ enum Guard {
     Fixed,
 }
 
-/// A student's work on some assignments, and all their other work that competes for late days.
+/// A student's work on the assignments being recalculated, plus any other work that draws on the same late days.
 ///
 /// The lists have one entry for each assignment, in the order of the gradebook.
 pub(super) struct Student<'a> {
     pub user_id: String,
     pub cells: Vec<Facts<'a>>,
     pub works: Vec<Work>,
-    /// The number of the assignment whose automatic score is treated as newly entered, or 0 if there is none.
+    /// The number of the assignment whose attempts or quiz result have just changed, or 0 if there is none. Its
+    /// automatic score is treated as newly entered.
     pub new_work: u32,
     guards: Vec<Guard>,
-    /// The points possible that each stored grade is out of.
+    /// Each assignment's points possible at the time when its grade was stored.
     former_points: Vec<i64>,
     bank: Bank,
 }
@@ -93,7 +94,7 @@ impl<'a> Student<'a> {
             bank,
         };
         for (facts, work, is_target) in all {
-            // Without the attempts, there is nothing to derive a grade from.
+            // Skip work whose submissions have been deleted, because its grade can't be recalculated without them.
             let is_deleted =
                 facts.submissions.is_empty() && (facts.cell.attempts > 0 || retention::is_deleted(rules.course));
             if is_deleted && facts.given.is_none() && !matches!(cause, Cause::Explain) {
@@ -110,12 +111,13 @@ impl<'a> Student<'a> {
         Ok(student)
     }
 
-    /// Derives the outcomes. Afterwards, `Work::frozen` says which grades are frozen.
+    /// Calculates the grade for each assignment. Sets `Work::frozen` on those that must keep their stored value.
     pub(super) fn derive(&mut self) -> Vec<Outcome> {
         for at in 0..self.works.len() {
             self.works[at].frozen = self.cells[at].stored_score().filter(|_| self.guards[at] == Guard::Fixed);
         }
-        // A frozen grade keeps its late days, so freezing one grade can make another fall.
+        // A frozen grade keeps the late days that it spent. Another assignment may then lack them, and its grade may
+        // need freezing too. Repeat until no more grades are frozen.
         loop {
             let outcomes = derive::derive(&self.works, &self.bank);
             let falling = |guard: Guard| -> Vec<usize> {
@@ -135,19 +137,20 @@ impl<'a> Student<'a> {
         }
     }
 
-    /// Returns true if the units spent on `changed` can move the limit of one of the student's teams.
+    /// Returns true if spending an allowance (e.g. late days) on the assignment `changed` can affect how much is left
+    /// for the student's team submissions, and therefore their teammates' grades.
     pub(super) fn affects_teammates(&self, changed: &AssignmentRecord) -> bool {
         let Some(at) = self.cells.iter().position(|facts| facts.assignment.number == changed.number) else {
             return false;
         };
-        // Retakes are paid before all late work.
+        // An allowance pays for retakes before any late work, so a retake can also affect earlier submissions.
         let is_retake = changed.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
         let since_ms = self.works[at].attempts.iter().map(|it| it.submitted_ms).min().filter(|_| !is_retake);
         let others = self.works[..at].iter().chain(&self.works[at + 1..]);
         others.flat_map(|work| &work.attempts).any(|it| it.max_units.is_some() && Some(it.submitted_ms) >= since_ms)
     }
 
-    /// Returns true if the grade at this position is from below feature level 10 and must stay untouched.
+    /// Returns true if the grade at index `at` was stored before feature level 10 and must not be changed.
     pub(super) fn is_fixed(&self, at: usize) -> bool {
         self.guards[at] == Guard::Fixed
     }
@@ -187,7 +190,7 @@ impl<'a> Student<'a> {
         }
         let mut steps = derive::explain(&self.works[at], &outcome, unfrozen);
         if stored.attempt > 0 && self.cells[at].submissions.is_empty() {
-            // The work was deleted, so nobody can say what the rules would give.
+            // The `Frozen` step shows the score under the current rules, which is unknown once the work is deleted.
             steps.retain(|step| step.kind() != ScoreStepKind::Frozen);
         }
         steps
@@ -204,8 +207,8 @@ fn guard(facts: &Facts<'_>, work: &Work, cause: &Cause<'_>, is_target: bool) -> 
         Cause::Work { .. } if is_target && grade.automatic && grade.attempt == 0 => Guard::Free,
         Cause::Work { lower, .. } if is_target && (grade.automatic || work.given.is_none()) => posted(lower),
         Cause::Rules(RuleChange { lower_since, unfreeze, .. }) => {
-            // Ignore a freeze that happened after lowering was allowed. Another command may have frozen the grade
-            // before this batch reached it.
+            // If this recalculation may lower grades, only respect freezes from before it started. A later command may
+            // have frozen the grade merely because the recalculation hadn't reached it yet.
             let is_frozen = grade.frozen.is_some_and(|frozen| lower_since.is_none_or(|since| frozen.index < since));
             if (is_old || is_frozen) && !(unfreeze && is_target) {
                 Guard::Frozen

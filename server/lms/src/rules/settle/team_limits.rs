@@ -1,4 +1,5 @@
-//! Limits the units that a team spends on late work, if the late rule makes all members pay.
+//! Limits how many allowance units (e.g. late days) a team can spend on a late submission, if the late rule charges
+//! every member.
 //!
 //! The limit is the fewest units that any member had left at the submission time, by the current rules. That depends
 //! on the members' earlier work, and so on their earlier teams. Stored deductions and frozen grades are ignored, so the
@@ -17,7 +18,8 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, limits, tables};
 
-/// A late attempt that all members of a team pay for. Attempts sort in the order of spending.
+/// A late team submission that is charged to every member's allowance. Sorts in the order in which attempts are
+/// charged, oldest first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct TeamAttempt {
     submitted_ms: i64,
@@ -63,12 +65,12 @@ impl Member {
         let row = Row::read(view.store, &rules.course.course_id, user_id)?;
         let (mut works, mut team_attempts) = (BTreeMap::new(), BTreeSet::new());
         let mut bank = rules.bank(view.store, user_id)?;
-        // The row's late marks are out of date if this member is waiting for a batch.
+        // Don't filter by the gradebook's `late` flags. They are stale until the recalculation reaches this member.
         for assignment in rules.assignments(view.store)?.iter().filter(|it| row.cell(it.number).attempts > 0) {
             let cell = (assignment, row.cell(assignment.number));
             let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
             if facts.submissions.is_empty() && facts.cell.spends_late_days() {
-                // The work was deleted, but its units stay spent.
+                // The submissions were deleted, but the late days spent on them aren't refunded.
                 let allowance = late_rules::settings(view.store, &rules.policy, assignment)?.allowance;
                 bank.entry(allowance).and_modify(|units| *units = units.saturating_sub(facts.cell.late_days));
             } else if work.wants_units() {
@@ -79,13 +81,14 @@ impl Member {
         Ok(Self { bank, works, team_attempts })
     }
 
-    /// Returns the units that the member can spend on `attempt`. `limits` must cover their earlier team attempts.
+    /// Returns how many allowance units (e.g. late days) the member has left for `attempt`. `limits` must already
+    /// contain all of the member's earlier team attempts.
     fn units_for(&self, attempt: &TeamAttempt, limits: &BTreeMap<TeamAttempt, u32>) -> u32 {
         let mut works = self.works.clone();
         for earlier in self.team_attempts.range(..attempt) {
             earlier.set_limit(works.entry(earlier.assignment_number).or_default(), limits[earlier]);
         }
-        // While a team submits, some members don't have their copy of the attempt yet.
+        // A team submission is stored for one member at a time, so this member may not have it yet.
         works.entry(attempt.assignment_number).or_default();
         let position = works.range(..attempt.assignment_number).count();
         let works: Vec<Work> = works.into_values().collect();
@@ -93,7 +96,8 @@ impl Member {
     }
 }
 
-/// Calculates the limits of teams, and caches them for one batch.
+/// Calculates how many allowance units (e.g. late days) each team attempt may spend. Caches the results for one batch
+/// of a recalculation.
 #[derive(Default)]
 pub(super) struct TeamLimits {
     members: BTreeMap<String, Member>,
@@ -101,7 +105,7 @@ pub(super) struct TeamLimits {
 }
 
 impl TeamLimits {
-    /// Sets the limit of each attempt in `work` that all members pay for.
+    /// Sets `max_units` on each late team attempt in `work` that is charged to every member's allowance.
     pub(super) fn apply(
         &mut self,
         view: &View<'_>,
@@ -116,7 +120,8 @@ impl TeamLimits {
         Ok(())
     }
 
-    /// Calculates the limit of `target`, after those of the earlier attempts that it depends on.
+    /// Calculates and caches how many allowance units `target` may spend. This depends on the members' earlier team
+    /// attempts, so those are calculated first.
     fn calculate(&mut self, view: &View<'_>, rules: &Rules<'_>, target: &TeamAttempt) -> Result<()> {
         let (mut pending, mut latest_first) = (BTreeSet::from([target.clone()]), Vec::new());
         while let Some(attempt) = pending.pop_last() {
@@ -139,7 +144,8 @@ impl TeamLimits {
     }
 }
 
-/// Returns a recalculation of the team work whose limits `job` can change, unless `job` covers it already.
+/// Returns an extra recalculation for team assignments, because `job` can change how many late days a team has left.
+/// Returns `None` if `job` already covers the whole course, or if no team assignment charges every member.
 pub(super) fn follow_up(store: &dyn Store, job: &ScheduledRecalculation) -> Result<Option<ScheduledRecalculation>> {
     let covers_course = job.user_ids.is_empty() && job.assignment_ids.is_empty();
     if covers_course || store.records(tables::TeamSets, &key1(&job.course_id), None, Order::Ascending, 1)?.is_empty() {
@@ -167,8 +173,8 @@ pub(super) fn follow_up(store: &dyn Store, job: &ScheduledRecalculation) -> Resu
     }))
 }
 
-/// Returns `user_ids`, their teammates in late work, the later teammates of those, and so on. An empty list stands for
-/// the whole course.
+/// Returns the students whose late days can depend on `user_ids`: those users, anyone who shares a late submission with
+/// them, anyone who shares a subsequent one with those teammates, and so on. An empty list means the whole course.
 fn affected_students(store: &dyn Store, assignment_ids: &[String], user_ids: &[String]) -> Result<Vec<String>> {
     let mut pending: BTreeSet<(i64, String)> = user_ids.iter().map(|id| (i64::MIN, id.clone())).collect();
     let mut affected = BTreeSet::new();

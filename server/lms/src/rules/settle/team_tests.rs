@@ -6,7 +6,7 @@ use super::fixture::{apply, caches, daily, extend, new_policy, recalculate, scor
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_late::rule;
 
-/// Returns a policy that deducts 20 % a day. It has a second allowance with one token.
+/// Returns a policy that deducts 20 % a day. Besides late days, each student has a `tokens` allowance of one unit.
 fn policy(team: &str, allowance: &str, late_days: u32) -> GradingPolicy {
     let options =
         [("steps", "deduct=20,every=1d"), ("team", team), ("allowance", allowance), ("latest-counts", "true")];
@@ -37,7 +37,7 @@ fn lab_scores(class: &Class) -> [i64; 2] {
 }
 
 #[test]
-fn limit_follows_current_rules() {
+fn team_late_day_limit_follows_current_policy() {
     let cases = [
         (policy("all", LATE_DAYS, 1), [8, 8]),
         (policy("all", LATE_DAYS, 2), [10, 10]),
@@ -57,14 +57,14 @@ fn limit_follows_current_rules() {
 }
 
 #[test]
-fn lower_limit_needs_consent() {
+fn reducing_late_days_freezes_posted_team_grade() {
     let mut class = late_team(policy("all", LATE_DAYS, 2));
     apply(&mut class, |class| new_policy(class, policy("all", LATE_DAYS, 1), false));
     assert_eq!(score(&class, "lab", "bob"), Some((10, true)));
 }
 
 #[test]
-fn refunded_day_reaches_teammate() {
+fn refunding_late_day_also_raises_teammates_grade() {
     for refund in ["waiver", "excuse", "due date"] {
         let mut class = late_team(policy("all", LATE_DAYS, 1));
         let now_ms = Some(class.world.now_ms);
@@ -78,7 +78,7 @@ fn refunded_day_reaches_teammate() {
 }
 
 #[test]
-fn erasure_keeps_teammate_grade() {
+fn erasing_student_leaves_teammates_grade_unchanged() {
     for (late_days, expected) in [(1, 8), (2, 10)] {
         let mut class = late_team(policy("all", LATE_DAYS, late_days));
         let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
@@ -90,15 +90,16 @@ fn erasure_keeps_teammate_grade() {
 }
 
 #[test]
-fn resubmission_keeps_team_days() {
+fn team_resubmission_reuses_spent_late_days() {
     let mut class = late_team(policy("all", LATE_DAYS, 2));
     submit_late(&mut class, "bob", "lab", 3);
     assert_eq!(lab_scores(&class), [10, 10]);
 }
 
-/// Once Ada can pay for the first lab, Bob pays too, and has nothing left for his lab with Cy.
+/// Giving Ada another late day lets her team with Bob spend one on the first lab. That uses up Bob's only late day, so
+/// his second lab, with Cy, now gets a deduction.
 #[test]
-fn change_reaches_later_teams() {
+fn granting_late_day_affects_teammates_later_teams() {
     let mut class = late_team(policy("all", LATE_DAYS, 1));
     let cy = class.world.person("cy", v1::AccountRights::default());
     class.world.enroll(&class.course_id, &cy, v1::EnrollmentType::Student);

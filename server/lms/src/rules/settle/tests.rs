@@ -67,7 +67,7 @@ fn milder_late_policy_raises_existing_grades() {
 }
 
 #[test]
-fn posted_grade_falls_only_with_consent() {
+fn posted_grade_is_lowered_only_if_allowed() {
     for (lower, ada, counts) in [(false, (70, true), (1, 0, 1)), (true, (60, false), (2, 1, 0))] {
         let mut class = late_class(10);
         let preview = apply(&mut class, |class| new_policy(class, daily(30, 0), lower));
@@ -96,13 +96,14 @@ fn only_some_changes_unfreeze_grade() {
 }
 
 #[test]
-fn upgrade_changes_no_grade() {
+fn raising_feature_level_leaves_grades_unchanged() {
     for (percent, recalculated) in [(5, 85), (30, 60)] {
         let mut class = late_class(9);
         class.set_policy(daily(percent, 0)).unwrap();
         class.world.raise_feature_level(10);
         let before = caches(&class)[0].clone();
-        // A sweep settles everybody, and a submission settles the student's late work.
+        // Trigger both kinds of automatic recalculation: a scheduled recheck of all students, and new submissions,
+        // which recalculate the student's late work.
         let hw1 = assignment(&class, "hw1");
         let (course_id, assignment_id) = (hw1.course_id, hw1.assignment_id);
         let sweep = schedule_record::What::Recheck(ScheduledRecheck { course_id, assignment_id, ..Default::default() });
@@ -119,7 +120,7 @@ fn upgrade_changes_no_grade() {
 }
 
 #[test]
-fn old_grades_count_as_frozen() {
+fn stricter_policy_freezes_grades_from_feature_level_9() {
     let mut class = late_class(9);
     class.world.raise_feature_level(10);
     assert_eq!(apply(&mut class, |class| new_policy(class, daily(30, 0), true)).frozen, 2);
@@ -128,9 +129,9 @@ fn old_grades_count_as_frozen() {
     assert_eq!(both(&class), [(85, false); 2]);
 }
 
-/// The digest pins what `level9/` writes. A new digest means that old and new nodes would diverge.
+/// Hashes the rows that the code in `level9/` writes. If the hash changes, old and new nodes would diverge.
 #[test]
-fn level_9_is_unchanged() {
+fn grading_at_feature_level_9_matches_recorded_hash() {
     let mut class = late_class(9);
     class.assignment("hw2", 10, |it| it.post_manually = false);
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..daily(5, 2) }).unwrap();
@@ -190,7 +191,7 @@ fn manually_entered_scores_can_be_scaled() {
 
 /// If the late policy has a minimum score, the size of the deduction depends on the entered score.
 #[test]
-fn curve_gives_previewed_score() {
+fn curving_late_work_gives_the_previewed_score() {
     let mut class = late_class(10);
     let mut policy = daily(50, 0);
     policy.late.as_mut().unwrap().floor = 6_000;
@@ -216,7 +217,7 @@ fn checker_scores_scale_with_points_possible() {
 
 /// An extension makes a later attempt count. That attempt has worse test results.
 #[test]
-fn switching_attempt_lowers_grade_only_with_consent() {
+fn switching_attempt_lowers_grade_only_if_allowed() {
     for (lower, expected) in [(false, (9, true)), (true, (4, false))] {
         let mut checked = CheckFixture::new(graded());
         checked.submit("ada", "9");
@@ -229,7 +230,7 @@ fn switching_attempt_lowers_grade_only_with_consent() {
     }
 }
 
-/// Returns an assignment whose tests fill the whole rubric, and the checker's settings.
+/// Returns a fixture in which automated tests score the whole rubric of `hw1`, along with the checker's settings.
 fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
     let mut checked = CheckFixture::without_checker();
     let rubric = v1::SetRubricRequest {
@@ -250,7 +251,7 @@ fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
 
 /// An extension makes a later attempt count. That attempt has worse test results.
 #[test]
-fn switching_attempt_lowers_rubric_grade_only_with_consent() {
+fn switching_attempt_lowers_rubric_grade_only_if_allowed() {
     let (mut checked, _) = rubric_by_tests();
     checked.submit("ada", "9");
     checked.class.advance(3 * HOUR_MS);
@@ -263,9 +264,9 @@ fn switching_attempt_lowers_rubric_grade_only_with_consent() {
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((4, false)));
 }
 
-/// A steeper deduction makes the earlier attempt the best one.
+/// Ada's late attempt scores 9 and her on-time attempt 4. A higher late deduction makes the on-time attempt the best.
 #[test]
-fn new_best_attempt_lowers_grade_only_with_consent() {
+fn new_best_attempt_lowers_grade_only_if_allowed() {
     let (mut checked, settings) = rubric_by_tests();
     checked.change("ines", v1::CheckerSettings { best_counts: true, ..settings }).unwrap();
     checked.submit("ada", "4");
@@ -295,7 +296,7 @@ fn checker_settings_never_lower_posted_grades() {
 }
 
 #[test]
-fn changing_keep_score_setting_recalculates_quiz_grade() {
+fn switching_quiz_to_average_score_recalculates_grade() {
     for (lower, expected) in [(false, (2, true)), (true, (1, false))] {
         let mut exam = Exam::new();
         exam.take("ada", &[chosen(&[2])]);
@@ -315,7 +316,7 @@ fn changing_keep_score_setting_recalculates_quiz_grade() {
 }
 
 #[test]
-fn previews_granting_late_days() {
+fn granting_late_day_raises_grade_as_previewed() {
     let mut class = late_class(10);
     let (course, user, allowance) = ("cs101".into(), "ada".into(), lectern_grading::late_rule::LATE_DAYS.into());
     let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, ..Default::default() };
@@ -324,7 +325,7 @@ fn previews_granting_late_days() {
 }
 
 #[test]
-fn previews_section_change_in_roster() {
+fn importing_section_change_raises_grade_as_previewed() {
     let mut class = late_class(10);
     let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.add_section("Evening", "hw1", v1::OverrideSettings { due, ..Default::default() });
@@ -335,7 +336,7 @@ fn previews_section_change_in_roster() {
 }
 
 #[test]
-fn previews_rerun() {
+fn rerunning_checks_lowers_grade_as_previewed() {
     let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
     checked.check_all();
@@ -370,7 +371,7 @@ fn regrade_uses_corrected_answer_key() {
         let mut exam = Exam::new();
         exam.take("ada", &[chosen(&[1])]);
         exam.take("bob", &[chosen(&[2])]);
-        // The first option becomes the right one, and moves to the end.
+        // Correct the answer key: mark the first option as right, and also move it to the end of the list.
         let mut content = item(ItemKind::Choice);
         (content.options[0].right, content.options[1].right) = (true, false);
         content.options.rotate_left(1);
@@ -470,7 +471,7 @@ fn changing_section_does_not_make_work_overdue() {
 }
 
 #[test]
-fn submitting_earns_points() {
+fn points_for_submitting_are_awarded_automatically() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |it| it.post_manually = false);
     class.set_policy(daily(10, 0)).unwrap();
@@ -502,7 +503,7 @@ fn large_class() -> Class {
 }
 
 #[test]
-fn large_course_settles_in_batches() {
+fn large_course_is_recalculated_in_batches() {
     let mut class = large_class();
     let is_pending = |it: &Class| recalculation::is_pending(&it.world.store, &it.course_id, it.world.now_ms).unwrap();
     let request = new_policy(&class, daily(30, 0), true);
@@ -516,7 +517,7 @@ fn large_course_settles_in_batches() {
     class.advance(0);
     assert_eq!((is_pending(&class), score(&class, "hw1", "s599")), (false, Some((60, false))));
 
-    // Consent to one change doesn't cover the next.
+    // The first policy change may lower posted grades, but a second one made during its recalculation may not.
     let request = new_policy(&class, daily(31, 0), true);
     send(&mut class, request);
     class.set_policy(daily(90, 0)).unwrap();
@@ -525,7 +526,7 @@ fn large_course_settles_in_batches() {
 }
 
 #[test]
-fn explains_posted_scores() {
+fn students_get_explanations_only_for_own_posted_scores() {
     use ScoreStepKind::{Deducted, Frozen, Given, Late, Result};
     let mut class = late_class(10);
     class.set_policy(daily(30, 0)).unwrap();
@@ -536,7 +537,7 @@ fn explains_posted_scores() {
 }
 
 #[test]
-fn anonymous_preview_has_only_counts() {
+fn anonymous_grading_hides_individual_scores_in_preview() {
     let mut class = late_class(10);
     class.change_settings("hw1", |it| it.anonymous_grading = true);
     let preview = preview(&class, &[new_policy(&class, daily(5, 0), false)]);
@@ -544,7 +545,7 @@ fn anonymous_preview_has_only_counts() {
 }
 
 #[test]
-fn preview_checks_rights() {
+fn students_and_assistants_cannot_preview_rule_changes() {
     let class = late_class(10);
     let changes = vec![v1::RuleChange { request: Some(recalculate(true)) }];
     let request = v1::PreviewRuleChangesRequest { course: "cs101".into(), changes, ..Default::default() };

@@ -1,4 +1,5 @@
-//! Writes the differences between a student's stored and derived grades, with their counts, audit entries and events.
+//! Stores a student's recalculated grades where they differ from the old ones. Also updates the grading counts, writes
+//! audit entries and emits events.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +21,8 @@ use crate::store::refusal::Result;
 use crate::store::words::{Value, trail};
 use crate::store::{StoreResult, lookup, tables};
 
-/// Stores a grade as it is, and updates the counts and the gradebook. The caller settles it if the score changed.
+/// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the
+/// caller is responsible for the recalculation.
 pub(crate) fn put_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -36,8 +38,8 @@ pub(crate) fn put_grade(
     counts::grade_changed(tx, assignment, before, after)
 }
 
-/// Removes a grade but keeps its revision number. A grader who loaded the removed grade therefore can't overwrite a
-/// later grade.
+/// Removes a grade, but remembers its revision so that the next grade continues the numbering. Otherwise a grader who
+/// loaded the removed grade could pass the revision check and overwrite the next one.
 pub(crate) fn remove_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -53,7 +55,8 @@ pub(crate) fn remove_grade(
     Ok(counts::set_needs_grading(tx, assignment, user_id, has_work)?)
 }
 
-/// The effects on missing work. They are audited and scheduled once for all students of a batch.
+/// Collects the changes to missing-work scores in a batch of students. Audit entries and the next check for missing
+/// work are then written per assignment instead of per student.
 #[derive(Default)]
 pub(super) struct Summary<'a>(BTreeMap<u32, (&'a AssignmentRecord, MissingWork)>);
 
@@ -102,7 +105,7 @@ pub(super) fn student<'a>(
     Ok(())
 }
 
-/// Writes one outcome.
+/// Stores the recalculated result of one student's work on one assignment.
 struct Writer<'w, 'a> {
     course: &'w CourseRecord,
     user_id: &'w str,
@@ -184,7 +187,8 @@ impl<'a> Writer<'_, 'a> {
         })
     }
 
-    /// Stores which attempt counts, unless a person chose it. The last attempt needs no record.
+    /// Stores which attempt counts for the grade, unless a person chose it. The latest attempt counts by default, so no
+    /// record is stored for it.
     fn write_counted(&self, tx: &mut Tx<'_, '_>) {
         let (attempt, is_quiz) = (self.outcome.counted, quiz::is_quiz(self.facts.assignment));
         let has_result = self.work.attempts.iter().any(|it| it.number == attempt && it.result.is_some());
@@ -290,7 +294,8 @@ impl<'a> Writer<'_, 'a> {
         let result =
             |grade: &GradeRecord| (grade.entered_score, grade.points_deducted, grade.attempt, grade.late_waived);
         if result(before) != result(&after) {
-            // A grader who loaded the grade before this change can still save it.
+            // Remember the revision from before the recalculation, so that a grader who loaded it can still save an
+            // edit without a conflict.
             after.given_revision = Some(before.given_revision.unwrap_or(before.revision));
             after.given_at_ms = Some(grade::given_at_ms(before));
             (after.revision, after.graded_at_ms) = (before.revision + 1, tx.now_ms());

@@ -1,4 +1,5 @@
-//! Refusals about audiences, attendance, running exams, and work that the staff submit.
+//! Refusal messages about content for specific sections, attendance, exams in progress, and work that staff submit on a
+//! student's behalf.
 
 refusals! {
     section_has_assignment(section, slug) WrongState: "the assignment `{slug}` is for the section `{section}`",
