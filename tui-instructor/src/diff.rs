@@ -18,7 +18,7 @@ const MAX_FILE_BYTES: u64 = 1 << 20;
 const MAX_TOTAL_BYTES: u64 = 16 << 20;
 /// How long to search for the shortest diff of a file. After that, a longer diff is used.
 const SEARCH_TIMEOUT: Duration = Duration::from_millis(500);
-/// The name under which an attempt's text is listed.
+/// The placeholder file name for work that was submitted as text instead of as a file.
 const TEXT_NAME: &str = "(text)";
 
 /// The differences between two attempts.
@@ -41,20 +41,22 @@ pub struct FileDiff {
     pub change: &'static str,
     /// The hunks, in the unified format of `diff -u`.
     pub hunks: String,
-    /// A difference that the hunks don't show, or empty.
+    /// A remark shown next to the file name, such as `now executable` or `too large to compare`. May be empty.
     pub note: &'static str,
 }
 
-/// Selects the old attempt of a comparison.
+/// Selects the older of the two attempts to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Base {
     /// The attempt with this number.
     Attempt(u32),
-    /// The latest attempt before this number, or before the new attempt if the number is 0.
+    /// The latest attempt with a number below this one. `Before(0)` selects the attempt that precedes the newer of the
+    /// two being compared.
     Before(u32),
 }
 
-/// Compares an earlier attempt with attempt `to`. Attempt 0 selects the one that counts.
+/// Compares the attempt that `base` selects with attempt number `to`. If `to` is 0, uses the attempt that counts
+/// towards the student's grade.
 pub async fn load(assignment: &AssignmentRef, user: &str, base: Base, to: u32, session: &Session) -> Result<Diff> {
     let new = submission::get(assignment, user, to, session).await?;
     let old = match base {
@@ -81,7 +83,8 @@ pub async fn load(assignment: &AssignmentRef, user: &str, base: Base, to: u32, s
     Ok(Diff { from: old.attempt, to: new.attempt, files })
 }
 
-/// Returns the latest attempt before `attempt`. The numbers have gaps if the student joined a team late.
+/// Returns the student's latest attempt before `attempt`. This isn't always `attempt - 1`, because attempt numbers have
+/// gaps if the student joined a team late.
 async fn attempt_before(
     assignment: &AssignmentRef,
     user: &str,
@@ -204,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hunks_ignore_line_ends() {
+    fn diff_ignores_differences_in_line_endings() {
         assert_eq!(hunks("a\nb\n", "a\r\nb"), "");
         assert_eq!(hunks("a\nb\n", "a\r\nc\r\n"), "@@ -1,2 +1,2 @@\n a\n-b\n+c\n");
     }

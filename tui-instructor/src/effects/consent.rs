@@ -12,7 +12,7 @@ use super::{Change, Env, Made, changes};
 use crate::program::Instructor;
 use crate::rule_change::{self, Answer, Consent, Plan, Question, RuleWrite, User};
 
-/// Makes a change. If it can change grades, asks the user first.
+/// Sends a change to the server. If the change affects grades, asks the user to confirm it first.
 pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply<Instructor>) -> Result<Made, Failure> {
     if let Some(feature) = new_feature(&change) {
         check_auth(rule_change::require_new_server(feature, &env.session).await, reply).await?;
@@ -50,7 +50,8 @@ pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply
     Ok(made)
 }
 
-/// Names the part of a change that a server before version 0.3 would ignore, if any.
+/// If the change uses a feature that servers before version 0.3 would silently ignore, returns that feature's name for
+/// an error message.
 fn new_feature(change: &Change) -> Option<&'static str> {
     let settings = match change {
         Change::UpdateCourse(request) => return request.keep_times.then_some("keeping the times of day"),
@@ -77,7 +78,8 @@ fn new_feature(change: &Change) -> Option<&'static str> {
     features.into_iter().find_map(|(is_used, name)| is_used.then_some(name))
 }
 
-/// Names the part of a grading policy that a server before version 0.3 would ignore, if any.
+/// If the policy uses a feature that servers before version 0.3 would silently ignore, returns that feature's name for
+/// an error message.
 fn new_policy_feature(policy: &v1::GradingPolicy) -> Option<&'static str> {
     let features = [
         (!policy.columns.is_empty() || !policy.results.is_empty(), "a formula"),
@@ -89,9 +91,9 @@ fn new_policy_feature(policy: &v1::GradingPolicy) -> Option<&'static str> {
     features.into_iter().find_map(|(is_used, name)| is_used.then_some(name))
 }
 
-/// Previews the writes and asks the user to confirm them. The decision is cached by idempotency key, for two reasons. A
-/// retry must send an identical request. Also, if the first attempt did succeed, the server would refuse a second
-/// preview.
+/// Previews how the writes affect grades, and asks the user to confirm them. The confirmation is cached by idempotency
+/// key, so that a retry sends an identical request. The cache also avoids a second preview, which the server would
+/// refuse if it had already applied the first try.
 async fn review(env: &Env, key: &str, writes: &[Request], reply: &Reply<Instructor>) -> Result<Option<Plan>, Failure> {
     let known = env.plans.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned();
     if known.is_some() {

@@ -1,4 +1,4 @@
-//! Reads and changes that take several calls. They are used by the home screen, the finder and the gradebook.
+//! Operations that each need several requests to the server. The home screen, the finder and the gradebook use them.
 
 use std::path::Path;
 
@@ -14,7 +14,7 @@ use crate::commands::{bulk, overrides, submission};
 use crate::model::{AssignmentRef, WorkRef};
 use crate::program::Instructor;
 
-/// A course's work, as the home screen lists it.
+/// A course's assignments and its number of pending extension requests, for the home screen.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Agenda {
     /// The assignments, in the order of their due dates.
@@ -104,7 +104,7 @@ pub(super) async fn directory(
     Ok(Directory { people, materials: list_all(session, materials, reply).await? })
 }
 
-/// Makes changes in order, and stops at the first that fails.
+/// Sends several changes from one form in order, and stops at the first that fails.
 ///
 /// If a change is refused after earlier ones succeeded, returns `Ok` with a description of the refusal. This closes the
 /// form, so the user can't repeat the earlier changes by sending it again. After a transient error, a retry is safe
@@ -130,7 +130,8 @@ pub(super) async fn make_several(
     Ok(Made::Several(None))
 }
 
-/// Sets the score of the attempt that counts. Keeps the grade's feedback and its waiver of the late deduction.
+/// Saves a score for the attempt that counts towards the student's grade. Keeps the existing feedback. If the late
+/// penalty was waived for that attempt, it stays waived.
 pub(super) async fn set_score(
     session: &Session,
     key: &str,

@@ -1,7 +1,8 @@
-//! The end of term: the grade that the registrar gets for each student, and the work that is unfinished.
+//! Builds the end-of-term report. It lists each student's final grade for the registrar, and warns about anything
+//! unfinished, such as ungraded work.
 //!
-//! The report is built from the same gradebook rows as the registrar's file, so the two can't disagree. The screen, the
-//! subcommand, the exports and `course complete` all take their warnings from it.
+//! The report is built from the same gradebook rows as the file exported for the registrar, so the two can't disagree.
+//! The final grades screen and subcommand, the exports and `course complete` all take their warnings from this report.
 
 mod warnings;
 
@@ -16,7 +17,7 @@ use lectern_proto::v1;
 use crate::commands::gradebook;
 pub use warnings::{Warning, uncounted_slugs};
 
-/// The number of grades that the server posts in one request.
+/// The maximum number of grades that the server posts (makes visible to students) in one request.
 const MAX_POSTED: u32 = 20_000;
 /// How often to ask whether a recalculation has finished.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -26,7 +27,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub struct Report {
     /// The students, sorted by username.
     pub students: Vec<Student>,
-    /// Empty if nothing is unfinished.
+    /// Warnings about anything unfinished, such as ungraded work or open extensions.
     pub warnings: Vec<Warning>,
     /// The number of grades that students can't see yet.
     pub hidden: u32,
@@ -55,7 +56,8 @@ impl InSection for Student {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Unfinished {
     ToGrade,
-    /// Neither submitted nor graded, but not missing either. An example is a paper exam that the student didn't take.
+    /// The work has no submission and no grade, but the gradebook doesn't flag it as missing. An example is a paper
+    /// exam that the student didn't take.
     NoGrade,
     Hidden,
     NotDue,
@@ -66,11 +68,12 @@ enum Unfinished {
 pub struct Sources<'a> {
     /// The whole gradebook.
     pub book: &'a v1::GetGradebookResponse,
-    /// All assignments. Their counts cover anonymous and unpublished work, which the gradebook leaves out.
+    /// All of the course's assignments. The report uses their grade counts for anonymously graded and unpublished
+    /// assignments, whose grades the gradebook leaves out.
     pub assignments: &'a [v1::Assignment],
     /// The grading policy, whose formulas may name unpublished assignments.
     pub policy: Option<&'a v1::GradingPolicy>,
-    /// The course's entry on the home screen, which counts the undecided requests.
+    /// The course's entry on the home screen. It provides the numbers of pending regrade and late-work requests.
     pub home: Option<&'a v1::HomeCourse>,
     /// The number of undecided requests for an extension.
     pub time_requests: usize,
@@ -115,7 +118,8 @@ impl Sources<'_> {
         Student { person: row.student.clone().unwrap_or_default(), sis_user_id: row.sis_user_id.clone(), total, notes }
     }
 
-    /// Classifies a cell. Returns `None` for excused and anonymous work, and for work with an open extension.
+    /// Returns why the student's work in gradebook column `index` needs attention, if it does. Returns `None` for
+    /// excused or anonymously graded work, and for unsubmitted work with an open extension.
     fn unfinished(&self, row: &v1::GradebookRow, index: usize) -> Option<Unfinished> {
         let (cell, column) = (row.cells.get(index)?, self.book.columns.get(index)?);
         let is_here = |column: u32| column as usize == index;
@@ -126,7 +130,8 @@ impl Sources<'_> {
             _ if cell.excused || cell.hidden => None,
             _ if cell.needs_grading => Some(Unfinished::ToGrade),
             Some(_) => (!cell.posted).then_some(Unfinished::Hidden),
-            // In these cases, counting the work as 0 costs the student nothing.
+            // Work without a score counts as 0. That is harmless if the final grade was set by hand, or if the
+            // assignment is worth no points or only bonus points.
             None if row.total.as_ref().is_some_and(contract::is_set_by_hand) => None,
             None if column.points_possible == 0 || self.book.groups.iter().any(is_bonus) => None,
             None if row.open_extensions.iter().any(|extension| is_here(extension.column)) => None,
@@ -154,7 +159,7 @@ impl Report {
     }
 }
 
-/// Returns the number of hidden grades in a published assignment.
+/// Returns how many of an assignment's grades aren't posted yet, or 0 if the assignment is unpublished.
 fn hidden_grades(assignment: &v1::Assignment) -> u32 {
     let is_published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     assignment.counts.filter(|_| is_published).map_or(0, |counts| counts.graded.saturating_sub(counts.posted))
@@ -173,7 +178,7 @@ pub async fn fetch(course: &str, session: &Session) -> Result<Report> {
         page_token,
         ..Default::default()
     };
-    // Servers before 0.3 have no such requests, and fail this call.
+    // Servers before version 0.3 don't support extension requests and fail this call, so count an error as 0.
     let time_requests = pages::all(session, request).await.map_or(0, |requests| requests.len());
     Ok(Sources { book: &book, assignments: &assignments, policy: policy.as_ref(), home, time_requests }.report())
 }
@@ -196,7 +201,7 @@ pub async fn wait_for_recalculation(course: &str, session: &Session, on_wait: im
 pub struct Posted {
     /// The number of grades that were posted.
     pub changed: u32,
-    /// The slugs of the assignments that stay hidden, because they are still being graded anonymously.
+    /// The slugs of the assignments whose grades were not posted, because anonymous grading is still in progress.
     pub skipped: Vec<String>,
 }
 

@@ -30,7 +30,7 @@ fn summary(book: &v1::GetGradebookResponse) -> String {
 }
 
 #[test]
-fn warns_of_unfinished_cells() {
+fn report_warns_of_ungraded_or_unposted_work() {
     for (cell, expected) in [
         (Cell { needs_grading: true, ..Cell::default() }, "1 to grade"),
         (Cell::default(), "1 without a grade"),
@@ -43,7 +43,7 @@ fn warns_of_unfinished_cells() {
 }
 
 #[test]
-fn warns_of_work_that_nobody_did() {
+fn report_warns_of_assignment_that_nobody_submitted() {
     let missing = Cell { missing: true, ..Cell::default() };
     let mut book = book(missing);
     assert_eq!(summary(&book), "");
@@ -52,7 +52,7 @@ fn warns_of_work_that_nobody_did() {
 }
 
 #[test]
-fn names_students_with_time_left() {
+fn report_lists_students_whose_deadline_has_not_passed() {
     let mut book = book(Cell::default());
     book.rows[0].not_due = vec![0];
     assert_eq!(summary(&book), "Not due yet, and counted as 0: exam (ada).");
@@ -68,7 +68,7 @@ fn withdrawn_student_needs_no_grades() {
 }
 
 #[test]
-fn warns_if_final_letter_differs() {
+fn report_warns_if_final_and_current_letter_grades_differ() {
     let mut book = book(Cell { missing: true, ..Cell::default() });
     let total = |final_level: &str| v1::CourseTotal {
         current: Some(8_800),
@@ -82,7 +82,7 @@ fn warns_if_final_letter_differs() {
 }
 
 #[test]
-fn warns_of_work_that_counts_for_nothing() {
+fn report_warns_of_assignment_outside_weighted_groups() {
     let group = |slug: &str, weight| v1::AssignmentGroup {
         group_id: slug.into(),
         slug: slug.into(),
@@ -98,7 +98,7 @@ fn warns_of_work_that_counts_for_nothing() {
 }
 
 #[test]
-fn report_includes_work_missing_from_gradebook() {
+fn report_covers_anonymous_work_unpublished_work_and_open_requests() {
     let assignment = |id: &str, published| v1::Assignment {
         assignment_id: id.into(),
         slug: "old".into(),
@@ -118,7 +118,7 @@ fn report_includes_work_missing_from_gradebook() {
 }
 
 #[test]
-fn warns_of_unpublished_work_in_formula() {
+fn report_warns_if_formula_uses_unpublished_assignment() {
     let draft = |slug: &str| v1::Assignment {
         slug: slug.into(),
         settings: Some(v1::AssignmentSettings::default()),

@@ -1,4 +1,4 @@
-//! The warnings about a course's unfinished work.
+//! Builds the end-of-term warnings, for example about ungraded work or undecided regrade requests.
 
 use lectern_cli::{course_grade, text};
 use lectern_grading::{contract, formula};
@@ -9,7 +9,7 @@ use super::{Sources, Unfinished, hidden_grades};
 /// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
 const MAX_NAMED: usize = 8;
 
-/// One kind of unfinished work.
+/// A warning about one kind of problem, such as ungraded work.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Warning {
     /// A stable name for scripts, such as `open_extensions`.
@@ -117,7 +117,8 @@ fn not_due(sources: &Sources<'_>) -> Vec<String> {
     sources.book.columns.iter().enumerate().filter_map(describe).chain(unpublished).collect()
 }
 
-/// Returns true if a calculated column or the result table names the assignment.
+/// Returns true if any formula in the grading policy refers to the assignment. Checks both the calculated columns and
+/// the result table's conditions.
 fn is_in_formula(sources: &Sources<'_>, slug: &str) -> bool {
     let (Some(policy), book) = (sources.policy, sources.book) else { return false };
     let has_work = |group: &v1::AssignmentGroup| book.columns.iter().any(|column| column.group_id == group.group_id);
@@ -128,12 +129,14 @@ fn is_in_formula(sources: &Sources<'_>, slug: &str) -> bool {
     formulas.any(|it| formula::names_assignment(it, slug, is_shadowed))
 }
 
-/// Returns the slugs of the assignments that are in no group although groups have weights.
+/// Returns the slugs of the assignments that don't count towards the course grade because they are in no assignment
+/// group. This only happens in a course with weighted groups.
 pub fn uncounted_slugs(book: &v1::GetGradebookResponse) -> Vec<String> {
     unweighted(book).filter(|(_, group)| group.is_none()).map(|(column, _)| text::clean(&column.slug)).collect()
 }
 
-/// Returns the assignments without a weight in a course that has weights, each with its group.
+/// In a course with weighted assignment groups, returns the assignments that are neither in a weighted group nor used
+/// by a formula. Each is paired with its group, if it has one.
 fn unweighted(
     book: &v1::GetGradebookResponse,
 ) -> impl Iterator<Item = (&v1::GradebookColumn, Option<&v1::AssignmentGroup>)> {
@@ -165,7 +168,7 @@ fn frozen(book: &v1::GetGradebookResponse) -> Vec<String> {
     book.columns.iter().enumerate().filter_map(describe).collect()
 }
 
-/// Lists the open requests. Once the course is completed, they can no longer be decided.
+/// Counts the pending regrade, late-work and extension requests. Staff can't decide them once the course is completed.
 fn undecided(sources: &Sources<'_>) -> Vec<String> {
     let (regrades, late_work) =
         sources.home.map_or((0, 0), |home| (home.open_regrades, home.pending_extension_requests));
@@ -178,7 +181,8 @@ fn undecided(sources: &Sources<'_>) -> Vec<String> {
     open.map(|(count, one, many)| text::count(count, one, many)).collect()
 }
 
-/// Lists the students whose final grade is not their current grade. Compares percentages if there are no letters.
+/// Lists the students whose final grade, which counts unscored work as 0, differs from their current grade. Compares
+/// letter grades if there are any, and percentages otherwise.
 fn differences(book: &v1::GetGradebookResponse) -> Vec<String> {
     let describe = |row: &v1::GradebookRow| {
         let total = row.total.as_ref().filter(|total| total.current.is_some() && !contract::is_set_by_hand(total))?;

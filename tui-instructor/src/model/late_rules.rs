@@ -31,7 +31,7 @@ pub enum Owner {
 pub struct LateRules {
     /// The course's slug.
     pub course: String,
-    /// The policy, with its revision and the groups.
+    /// The grading policy, its revision, and the course's assignment groups.
     pub grading: v1::GetGradingPolicyResponse,
     /// The assignments.
     pub assignments: Vec<v1::Assignment>,
@@ -50,7 +50,8 @@ impl LateRules {
         [Owner::Course].into_iter().chain(groups).chain(assignments).collect()
     }
 
-    /// Returns the rule that applies to `owner`, and the owner that it comes from.
+    /// Returns the late rule that applies to `owner`, and where that rule is set. An assignment without its own rule
+    /// inherits its group's, and a group inherits the course's.
     pub fn rule(&self, owner: &Owner) -> (v1::LateRule, Owner) {
         if let Some(rule) = owner.own_rule() {
             return (rule.clone(), owner.clone());
@@ -62,8 +63,8 @@ impl LateRules {
         }
     }
 
-    /// Describes the late rule that applies to `owner`. If `owner` is a retake, also says how many allowance units it
-    /// costs to take.
+    /// Describes the late rule that applies to `owner`. If `owner` is a retake, also says how much of a student's
+    /// allowance it uses, such as one of their retake tokens.
     pub fn describe(&self, owner: &Owner) -> String {
         let rule = describe(&self.rule(owner).0, &self.policy());
         match owner.retake() {
@@ -94,7 +95,8 @@ impl LateRules {
         }
     }
 
-    /// Returns the change that sets or removes a rule. Without a rule, a course deducts nothing.
+    /// Returns the change that sets `owner`'s late rule, or removes it if `late_rule` is `None`. A course without a
+    /// late rule deducts no points for late work.
     pub fn set_rule(&self, owner: &Owner, late_rule: Option<v1::LateRule>, reason: String) -> Change {
         match owner {
             Owner::Course => {
@@ -138,7 +140,7 @@ impl Owner {
         }
     }
 
-    /// If this is an assignment that is offered as a retake, returns the allowance units that it costs to take.
+    /// If this is a retake assignment, returns its cost: which of a student's allowances it uses, and how many units.
     pub fn retake(&self) -> Option<&v1::Retake> {
         self.assignment_settings()?.retake.as_ref()
     }
@@ -165,7 +167,7 @@ pub fn parse_holidays(text: &str) -> Result<BTreeSet<String>, String> {
     Ok(days)
 }
 
-/// Parses weekdays such as `fri,sat` to their numbers, from 1 for Monday.
+/// Parses weekdays such as `fri,sat` into numbers, where Monday is 1 and Sunday is 7.
 pub fn parse_weekend(text: &str) -> Result<Vec<u32>, String> {
     let number = |typed: &str| {
         let found = WEEKDAYS.iter().zip(1..).find(|(name, _)| typed.len() >= 3 && name.starts_with(typed));
@@ -174,7 +176,7 @@ pub fn parse_weekend(text: &str) -> Result<Vec<u32>, String> {
     text.to_lowercase().split([' ', ',']).filter(|day| !day.is_empty()).map(number).collect()
 }
 
-/// Formats a weekend for [`parse_weekend`].
+/// Formats weekday numbers as text that [`parse_weekend`] accepts. An empty list means the default, `sat,sun`.
 pub fn format_weekend(weekend: &[u32]) -> String {
     let weekend = if weekend.is_empty() { &[6, 7][..] } else { weekend };
     let days = WEEKDAYS.iter().zip(1..).filter(|(_, number)| weekend.contains(number));
@@ -186,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn days_off_round_trip() {
+    fn holidays_and_weekends_are_parsed_and_formatted_back() {
         let typed = "2026-11-26 2026-12-30..2027-01-02";
         let days = Vec::from_iter(parse_holidays(typed).unwrap());
         assert_eq!((days.len(), format_holidays(&days)), (5, typed.into()));
@@ -197,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn simple_rule_is_stored_as_late_policy() {
+    fn simple_deduction_is_stored_without_full_late_rule() {
         let mut rule = late_rule::of_course(&v1::GradingPolicy::default());
         lectern_grading::late_text::set_option(&mut rule, "steps", "deduct=10,every=1d").unwrap();
         let change = LateRules::default().set_rule(&Owner::Course, Some(rule), String::new());

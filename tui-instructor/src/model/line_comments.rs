@@ -1,4 +1,5 @@
-//! Tracks line comments that the cluster hasn't saved: those being edited, in flight or refused.
+//! Tracks a grader's comments on lines of a submission until the cluster has saved them. Such a comment is still being
+//! edited, is in flight, or was refused by the cluster.
 //!
 //! No comment is lost, because each unsaved comment has a draft on the local disk. If a comment was refused, its text
 //! is restored when the grader reopens the comment's line. At most one save per line is in flight, and later edits wait

@@ -1,4 +1,4 @@
-//! The effect of a change on a course's grades.
+//! Previews and describes how a change to the grading rules would affect a course's grades.
 
 use lectern_cli::{Error, Result, Session, json, text};
 use lectern_proto::v1::{self, rule_change::Request};
@@ -31,12 +31,12 @@ impl Impact {
         self.letter_changes.append(&mut page.letter_changes);
     }
 
-    /// Returns true if a score or letter changes.
+    /// Returns true if any assignment score or letter grade changes.
     pub fn changes_grades(&self) -> bool {
         self.up > 0 || self.down > 0 || self.letters > 0
     }
 
-    /// Returns true if there is nothing to report.
+    /// Returns true if no grade changes, and none is frozen (kept at its old score instead of being lowered).
     pub fn is_empty(&self) -> bool {
         !self.changes_grades() && self.frozen == 0
     }
@@ -101,7 +101,8 @@ fn describe(change: &v1::ScoreChange) -> String {
     }
 }
 
-/// Previews writes to one course, in order. Returns `None` if the server is too old for previews.
+/// Asks the server how `requests`, applied in order, would change grades. They must all be for the same course. Returns
+/// `None` if the server is too old for previews.
 pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Result<Option<Impact>> {
     let mut impact = Impact::default();
     let Some(first) = requests.first() else { return Ok(Some(impact)) };
@@ -128,9 +129,9 @@ pub async fn preview(requests: &[Request], lower: bool, session: &Session) -> Re
     }
 }
 
-/// Returns true if a preview failed because the server is too old. If the server lacks the method, the error says that
-/// the server is unreachable. If it has the method but the cluster's upgrade isn't complete, it refuses with
-/// `WRONG_STATE`.
+/// Returns true if a preview failed because the server is too old. A server without the preview RPC gives the same
+/// error as an unreachable one, and a partly upgraded cluster refuses with `WRONG_STATE`. Both errors have other causes
+/// too, so this also checks the cluster's feature level.
 async fn is_too_old(error: &Error, session: &Session) -> bool {
     (error.is_transient() || error.reason() == "WRONG_STATE")
         && session.status().await.is_ok_and(|status| status.feature_level < GRADING_RULES_LEVEL)
@@ -153,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn describes_score_changes() {
+    fn score_change_is_described_with_old_and_new_score() {
         let change = v1::ScoreChange { before: Some(9 * POINT), after: Some(7 * POINT), ..Default::default() };
         assert_eq!(describe(&change), "9 becomes 7");
         assert_eq!(describe(&v1::ScoreChange { frozen: true, ..change.clone() }), "frozen at 9");

@@ -1,7 +1,8 @@
-//! Shows what a change of rules does to grades, and gets the user's consent before posted grades fall.
+//! Shows how a change to the grading rules affects grades. Asks the user before lowering posted grades, which students
+//! can already see.
 //!
-//! Subcommands and screens share the steps in [`review`], and differ only in how they ask (see [`User`]). To preview
-//! another write, add it to the list in `writes.rs`.
+//! Subcommands and screens both call [`review`], and differ only in how they prompt the user (see [`User`]). To preview
+//! another type of request, add it to the list in `writes.rs`.
 
 mod impact;
 mod question;
@@ -15,34 +16,37 @@ pub use impact::{Impact, preview};
 pub use question::{Answer, Prompt, Question, User};
 pub use writes::{RuleWrite, course, in_change};
 
-/// The feature level of version 0.3, which has previews, late rules, formulas and labels as final grades.
+/// The cluster feature level of version 0.3. It added previews of grade changes, late rules, formulas, and final grades
+/// that are labels such as `W`.
 const GRADING_RULES_LEVEL: u32 = 10;
 
-/// The consent that the user gave in advance, through command-line options.
+/// The effects on grades that the user approved in advance, through command-line options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Consent {
-    /// Posted grades may fall.
+    /// Whether the change may lower grades that students can already see.
     pub lower: bool,
-    /// If an assignment's points change, the scores that graders typed are scaled to match.
+    /// Whether to scale manually entered scores when an assignment's maximum points change.
     pub scale: bool,
 }
 
-/// How a change is to be made.
+/// The user's decisions on how to apply a change to the grading rules.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
-    /// Whether posted grades may fall.
+    /// Whether the change may lower grades that students can already see.
     pub lower: bool,
-    /// The write that scales typed scores. It is sent after the change.
+    /// The request that scales manually entered scores to the assignment's new maximum points. It is sent after the
+    /// assignment is updated.
     pub scaling: Option<v1::ChangeGradesRequest>,
-    /// The assignment's previous points, if they change and the typed scores are not scaled to match.
+    /// The assignment's previous maximum points. Only set if the maximum changes and the manually entered scores are
+    /// left unscaled.
     pub unscaled_from: Option<i64>,
     /// The effect on grades. `None` if there was no preview.
     pub impact: Option<Impact>,
-    /// Whether the user has seen and confirmed the impact.
+    /// Whether the user has seen and confirmed the effect on grades.
     pub is_confirmed: bool,
 }
 
-/// Previews the writes and asks the user. Returns `None` if the user cancels.
+/// Previews how the writes affect grades, and asks the user to confirm them. Returns `None` if the user cancels.
 ///
 /// Asks nothing if no grade changes, or if the server is too old for previews.
 pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, session: &Session) -> Result<Option<Plan>> {
@@ -64,8 +68,8 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
     }
 
     if user.is_present() && !impact.is_empty() {
-        // Without consent, the preview only reports grades as frozen. Preview again with lowering allowed, to find out
-        // which of them would fall.
+        // Unless lowering is allowed, a posted grade keeps its score and the preview only reports it as frozen. Preview
+        // again with lowering allowed, to find out which of the frozen grades would fall.
         let lowered = if impact.frozen > 0 && !consent.lower { preview(&writes, true, session).await? } else { None };
         if let Some(lowered) = lowered.filter(|lowered| lowered.posted_down > impact.posted_down) {
             match user.ask(Question::lower(lowered.posted_down - impact.posted_down, lowered.clone())).await? {
@@ -84,8 +88,8 @@ pub async fn review(writes: &[Request], consent: Consent, user: &User<'_>, sessi
     Ok(Some(Plan { impact: Some(impact), ..plan }))
 }
 
-/// If the writes change the points of an assignment that has typed scores, returns the write that scales those scores,
-/// the old points and the new points.
+/// If `writes` is a single update that changes an assignment's maximum points, and the assignment has manually entered
+/// scores, builds the request that scales those scores. Returns `(request, old maximum, new maximum)`.
 async fn scaling(
     writes: &[Request],
     impact: &Impact,
@@ -105,7 +109,7 @@ async fn scaling(
     Ok((from > 0 && to > 0 && from != to).then_some((request, from, to)))
 }
 
-/// Returns the writes that regrade quizzes by a question's corrected answer key.
+/// Returns a regrade request for each quiz that was scored with the updated question's old answer key.
 pub fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -> Vec<v1::RegradeItemRequest> {
     let regrade = |quiz: &String| v1::RegradeItemRequest {
         course: update.course.clone(),

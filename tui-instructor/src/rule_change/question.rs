@@ -1,4 +1,5 @@
-//! The questions about a change of rules, and the ways of asking them.
+//! The confirmation prompts for a change to the grading rules, both on the command line and in the full-screen
+//! interface.
 
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Result, input, text};
@@ -10,17 +11,17 @@ use super::Impact;
 use crate::effects::Message;
 use crate::program::Instructor;
 
-/// The number of changed grades that a question in the terminal lists.
+/// The maximum number of changed grades to list above a command-line prompt.
 const MAX_LISTED: usize = 10;
 
-/// A question about a change of rules.
+/// A question that the user must answer when changing grading rules, such as whether to lower posted grades.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Question {
-    /// The question, with the facts that lead to it.
+    /// The text to show, such as `3 posted grades would fall.`
     pub text: String,
-    /// What `Answer::Yes` does, such as `save and lower`.
+    /// The label for answering yes, such as `save and lower`.
     pub yes: &'static str,
-    /// What `Answer::No` does. `None` if the only alternative is to cancel.
+    /// The label for answering no. `None` if the user can only answer yes or cancel.
     pub no: Option<&'static str>,
     /// The grades that change if the answer is yes.
     pub impact: Option<Impact>,
@@ -36,18 +37,19 @@ pub enum Answer {
 }
 
 impl Question {
-    /// Asks whether to make a change that lowers no posted grade by itself.
+    /// Asks whether to save a change. Used if the user has no separate decision to make about lowering posted grades.
     pub fn save(impact: Impact) -> Self {
         Self { text: "Save this change?".into(), yes: "save", no: None, impact: Some(impact) }
     }
 
-    /// Asks whether `count` posted grades may fall.
+    /// Asks whether to lower `count` grades that students can already see, or to keep them at their current scores.
     pub fn lower(count: u32, impact: Impact) -> Self {
         let text = format!("{} would fall.", text::count(count, "posted grade", "posted grades"));
         Self { text, yes: "save and lower", no: Some("save and freeze instead"), impact: Some(impact) }
     }
 
-    /// Asks whether to scale `count` typed scores, because the assignment's points change from `from` to `to`.
+    /// Asks whether to scale `count` manually entered scores, because the assignment's maximum points change from
+    /// `from` to `to`.
     pub fn scale(count: u32, from: i64, to: i64) -> Self {
         let scores = text::count(count, "score was", "scores were");
         let text = format!("{scores} typed out of {} points. Scale to {}?", text::points(from), text::points(to));
@@ -61,13 +63,14 @@ impl Question {
     }
 }
 
-/// Who answers the questions.
+/// Who answers the confirmation prompts, and through which interface.
 pub enum User<'a> {
     /// Nobody can answer, as in a script. Every question is declined.
     Absent,
     /// A person who runs a subcommand in a terminal.
     Terminal,
-    /// A person who uses the full-screen interface. Holds the reply handle of the effect that makes the change.
+    /// A person who uses the full-screen interface. The background task that saves the change sends its questions to
+    /// the interface through this `Reply` handle.
     Screen(&'a Reply<Instructor>),
 }
 
@@ -108,7 +111,8 @@ fn ask_in_terminal(question: &Question) -> Result<Answer> {
 }
 
 impl Impact {
-    /// Formats up to `max_rows` changed grades as a table, followed by the counts.
+    /// Formats up to `max_rows` changed grades as a table, followed by a summary such as
+    /// `12 up, 3 down, 2 letters change`.
     pub fn describe(&self, max_rows: usize) -> String {
         let rows = self.rows();
         let more = rows.len().saturating_sub(max_rows);
@@ -120,7 +124,8 @@ impl Impact {
     }
 }
 
-/// A question that an effect is waiting on. Dropping it cancels the change.
+/// A question for the user, with a channel to the background task that waits for the answer. Dropping the prompt
+/// unanswered counts as `Answer::Cancel`.
 #[derive(Clone, Debug)]
 pub struct Prompt {
     /// The question to show.
@@ -135,7 +140,7 @@ impl Prompt {
         (Self { question, answers }, receiver)
     }
 
-    /// Passes the answer to the effect. Never blocks. Only the first answer counts.
+    /// Sends the answer to the background task that asked. Never blocks. Only the first answer counts.
     pub fn answer(&self, answer: Answer) {
         let _ = self.answers.try_send(answer);
     }

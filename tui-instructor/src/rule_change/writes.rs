@@ -8,15 +8,16 @@ use crate::effects::Change;
 
 /// A write that can change grades.
 pub trait RuleWrite: Send {
-    /// Returns the write as part of a preview.
+    /// Wraps a copy of the write in a `Request`, so that the server can preview its effect on grades.
     fn to_request(&self) -> Request;
 
     /// Sets whether the write may lower posted grades.
     fn set_lower(&mut self, lower: bool);
 }
 
-/// Implements [`RuleWrite`] for each request, and the functions that dispatch on them. An entry has the name of the
-/// variant in `Request` and `Change`, and the type of the request. The writes under `keeping` have no `lower` field.
+/// Implements [`RuleWrite`] for each listed request type, and generates `in_change`, `with_lower` and `course`. Each
+/// entry gives a variant name, shared by `Request` and `Change`, and then the request type. Requests in the `lowering`
+/// block have a `lower` field, and those in the `keeping` block don't.
 macro_rules! rule_writes {
     (lowering { $($name:ident, $request:ident;)* } keeping { $($keeping:ident, $keeping_request:ident;)* }) => {
         $(impl RuleWrite for v1::$request {
@@ -44,7 +45,8 @@ macro_rules! rule_writes {
                 $(Change::$name(request) => vec![request],)*
                 $(Change::$keeping(request) => vec![request],)*
                 Change::ReplaceAttachments { request, .. } => vec![request],
-                // The tests aren't uploaded yet, so only a change to an existing checker can be previewed.
+                // Previews run before test files are uploaded. A new checker (version 0) has no tests on the server
+                // yet, so it can't be previewed.
                 Change::SetTests { request, .. } if request.base_version > 0 => vec![request],
                 Change::ImportRosters(rosters) => rosters.iter_mut().map(|it| it as &mut dyn RuleWrite).collect(),
                 _ => Vec::new(),
@@ -129,7 +131,7 @@ pub(super) async fn may_change_rules(write: &Request, session: &Session) -> bool
         }
         Request::UpdateAssignment(request) => {
             let target = AssignmentRef { course: request.course.clone(), assignment: request.assignment.clone() };
-            // If this read fails, so does the preview, which reports the error.
+            // If the assignment can't be read, go on to the preview. It will fail too, and report the error.
             let Ok(current) = assignment::get(&target, session).await else { return true };
             current.settings.map(rules) != request.settings.clone().map(rules)
         }

@@ -1,4 +1,4 @@
-//! The admission list of an assignment that has a prerequisite.
+//! The screen that shows which students may take an assignment that has a prerequisite.
 
 use lectern_cli::course_grade;
 use lectern_cli::section::{InSection, Section};
@@ -18,7 +18,7 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::AssignmentRef;
 use crate::program::Cx;
 
-/// Lists all students, and whether each is admitted.
+/// Lists all students, and whether each may take the assignment.
 pub struct Admissions {
     /// The assignment.
     pub hw: AssignmentRef,

@@ -44,13 +44,13 @@ const DIGITS: [[u8; 5]; 10] = [
 
 /// The screen for taking attendance.
 ///
-/// If the list is filtered to one section, new check-in codes are created for that section. A student who is added from
-/// another section is recorded as its guest.
+/// If the list is filtered to one section, new check-in codes are created for that section. A student from another
+/// section who is added to the list is recorded as a guest of the shown section.
 pub struct AttendanceScreen {
     hw: AssignmentRef,
     list: List<v1::AttendanceRow, v1::ListAttendanceResponse>,
     section: Option<String>,
-    /// Whether only the room code is shown, without any names.
+    /// Whether the screen shows only the check-in code, for a projector, instead of the list of students.
     showing_code: bool,
     /// The attendance marks that are being saved. Several can be in flight, so that the user can mark the next student
     /// without waiting.
@@ -78,12 +78,13 @@ impl AttendanceScreen {
         self.list.ask(cx, Effect::Read(Read::Attendance(self.hw.clone())));
     }
 
-    /// Returns the students and guests of the selected section, ignoring the text filter.
+    /// Returns the selected section's students, including guests from other sections. Ignores the text filter.
     fn room(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
         self.list.table().rows().iter().filter(|row| self.section.as_ref().is_none_or(|name| is_in(row, name)))
     }
 
-    /// Returns the shown section's code. If all sections are shown, returns the newest code.
+    /// Returns the shown section's unexpired check-in code. If all sections are shown, returns the code that expires
+    /// last.
     fn code(&self, now_ms: i64) -> Option<&v1::RoomCode> {
         let codes = self.list.value()?.codes.iter().filter(|code| code.expires_at_ms >= now_ms);
         let codes = codes.filter(|code| self.section.as_ref().is_none_or(|name| code.section == *name));
@@ -137,7 +138,7 @@ impl AttendanceScreen {
         self.room_change.ask(question, Change::CloseRoomCode(request), cx);
     }
 
-    /// Returns the lines for a projector: the code, how to enter it, and how many have done so.
+    /// Returns the lines to show on a projector: the check-in code, how to enter it, and how many students are present.
     fn code_lines(&self, ctx: &RenderContext) -> Vec<Line<'static>> {
         let Some(code) = self.code(ctx.now_ms) else {
             return vec![Line::styled(
@@ -168,7 +169,7 @@ fn is_in(row: &v1::AttendanceRow, section: &String) -> bool {
     row.guest_in == *section || row.sections.contains(section)
 }
 
-/// Draws one of the five rows of a code in large digits. A pixel is two cells wide.
+/// Renders one pixel row (0 to 4) of `code` in large digits. Each pixel is two terminal cells wide.
 fn large_digits(code: &str, row: usize, block: &str) -> String {
     let mut line = String::new();
     for digit in code.chars().map(|c| c.to_digit(10)) {

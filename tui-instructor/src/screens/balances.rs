@@ -30,7 +30,7 @@ pub struct Balances {
 
 impl Listing for Balances {
     type Row = v1::StudentAllowances;
-    /// The names of the course's allowances, and the students.
+    /// The names of the course's allowances, and each student's remaining balances.
     type Value = (Vec<String>, Vec<v1::StudentAllowances>);
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];

@@ -1,4 +1,5 @@
-//! The forms for daily work on one or several rows: duplicating, moving dates, more time, excusing and fetching work.
+//! Forms for routine tasks on one or several students or assignments: duplicating an assignment, moving dates, granting
+//! more time, excusing students and downloading submissions.
 
 use jiff::Span;
 use lectern_grading::late_text::parse_length;
@@ -17,7 +18,8 @@ use crate::effects::{Change, Made};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Cx;
 
-/// Reports the outcome of a change. `done` is the message if the outcome has none of its own.
+/// Shows the outcome of a change in a toast. Uses the summary or error message in `made` if there is one, and `done`
+/// otherwise.
 pub fn report(made: &Made, done: &str, cx: &mut Cx<'_>) {
     match made {
         Made::Several(Some(problem)) => cx.toast(Tone::Bad, problem),

@@ -9,7 +9,8 @@ use ratatui::text::{Line, Span};
 /// The maximum width of a column, including the gap after it.
 pub const MAX_COLUMN_WIDTH: usize = 7;
 
-/// Renders `part` of `whole` as a bar. The bar is thin, so that the bars of neighbouring rows don't merge.
+/// Renders the fraction `part / whole` as a horizontal bar. The bar is thin, so that the bars of neighbouring rows
+/// don't merge.
 pub fn bar(part: i64, whole: i64, width: u8, style: Style, ctx: &RenderContext) -> [Span<'static>; 2] {
     let [filled, empty] = ctx.meter(part, whole, width, style);
     if ctx.plain {
@@ -63,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn columns_are_scaled_and_labelled() {
+    fn chart_columns_are_scaled_and_labelled() {
         let ctx = RenderContext::new(ThemeName::Mono, false);
         let picture = render(9, 4, &ctx, |area, canvas| columns(&[1, 0, 4], ["a", "z"], Style::new(), area, canvas));
         let lines: Vec<&str> = picture.lines().take(4).map(str::trim_end).collect();

@@ -1,4 +1,4 @@
-//! The screen that shows what a change of rules does to grades, and asks before it is saved.
+//! The screen that shows how a change to the grading rules affects grades, and asks the user to confirm the change.
 
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::remote::RequestId;
@@ -16,7 +16,7 @@ use crate::model::Model;
 use crate::program::{Cx, Instructor};
 use crate::rule_change::{Answer, Prompt};
 
-/// A student, the grade and how it changes.
+/// The student, the assignment (or `course grade`), and the change, such as `9 becomes 7`.
 type Row = [String; 3];
 
 /// Asks the user to confirm a pending change to the grading rules. Leaving the screen cancels the change.

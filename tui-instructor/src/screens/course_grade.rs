@@ -19,7 +19,8 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// Shows how a student's course grade came about, with or without the grades that are still hidden.
+/// Shows how a student's course grade is calculated. The user can switch between including and excluding unposted
+/// grades.
 pub struct CourseGradeScreen {
     request: v1::ExplainCourseGradeRequest,
     name: String,

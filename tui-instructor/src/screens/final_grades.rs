@@ -63,7 +63,7 @@ impl FinalGradesScreen {
     }
 }
 
-/// Opens the form that saves the registrar's file, or reports why there is no file.
+/// Opens a form for saving the exported final grades to a file. Shows the error instead if the export failed.
 pub fn save(course: &str, result: Result<(Vec<u8>, Option<String>), Failure>, cx: &mut Cx<'_>) {
     match result {
         Ok((bytes, warning)) => {
@@ -187,7 +187,7 @@ impl Screen<Instructor> for FinalGradesScreen {
         let (Some(content), Some(report)) = (self.list.view_status(inner, canvas), self.list.value()) else { return };
         let theme = canvas.ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();
-        // If the warnings would take more than half of the screen, each gets one line.
+        // Try wrapping the warnings first. If they then take more than half of the height, cut each to one line.
         for is_wrapped in [true, false] {
             lines.clear();
             for warning in &report.warnings {

@@ -1,4 +1,5 @@
-//! Shows and edits a course's calculated columns and result table.
+//! Shows and edits a course's grading formulas: the gradebook's calculated columns, and the result table, which maps
+//! conditions such as `total >= 50` to course grades.
 
 use lectern_cli::course_grade::one_line;
 use lectern_cli::format::parse_points;
@@ -31,7 +32,7 @@ pub struct Formulas {
 
 /// A calculated column, or a row of the result table.
 pub struct Rule {
-    /// The row's position in the result table, or `None` for a column.
+    /// The row's 1-based position in the result table, or `None` for a calculated column.
     position: Option<usize>,
     name: String,
     formula: String,
@@ -138,10 +139,10 @@ impl Listing for Formulas {
     }
 }
 
-/// What a form changes.
+/// The kind of edit that a form makes to the grading formulas.
 #[derive(Clone)]
 enum Edit {
-    /// The column with the given name, or a new one.
+    /// Edits the calculated column with this name, or adds a column if the name is `None`.
     Column(Option<String>),
     Cap,
     BestOf,

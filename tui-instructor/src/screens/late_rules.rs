@@ -1,4 +1,5 @@
-//! The list of a course's late rules, with the forms for a rule and for the allowances and days off.
+//! The screen that lists a course's rules for late work. It has one form for editing a rule, and another for the
+//! course's allowances (such as late days), weekends and holidays.
 
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_grading::late_text;
@@ -33,7 +34,7 @@ pub struct LateRuleList {
 /// A row for the course, an assignment group or an assignment.
 pub struct Row {
     owner: Owner,
-    /// The name of the owner that the rule is inherited from.
+    /// Where the late rule is inherited from, such as `the course` or `group labs`. `None` if it isn't inherited.
     inherited_from: Option<String>,
     description: String,
 }
@@ -132,7 +133,7 @@ impl Listing for LateRuleList {
     }
 }
 
-/// Builds the form for a rule. Its fields have the names of the rule's options.
+/// Builds the form for editing a late rule. Each of `late_text::OPTIONS` gets a form field with the same name.
 fn rule_form(rules: &LateRules, owner: &Owner) -> FormScreen {
     let (before, source) = rules.rule(owner);
     let policy = rules.policy();
@@ -211,7 +212,7 @@ fn option_field(name: &'static str, allowances: &[&str]) -> Field {
     }
 }
 
-/// Builds the form for the allowances that every student has, and the days off.
+/// Builds the form for editing the course's per-student allowances (such as late days), weekends and holidays.
 fn settings_form(rules: &LateRules) -> FormScreen {
     let policy = rules.policy();
     let days = policy.days_off.clone().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! The links between accounts and identity providers, for administrators.
+//! The screen where administrators link Lectern accounts to users of an identity provider (LDAP or OIDC).
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -18,7 +18,7 @@ use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// The list of links.
+/// Lists the links between Lectern accounts and users of an identity provider.
 pub struct Links;
 
 impl Listing for Links {
@@ -92,7 +92,8 @@ impl Listing for Links {
     }
 }
 
-/// Returns the form for a new link. If the link replaces `old`, the account and the provider are prefilled.
+/// Builds the form that links an account to a user of an identity provider. When replacing the link `old`, prefills the
+/// account and the provider.
 fn link_form(old: Option<&v1::AccountLink>) -> FormScreen {
     let form = Form::new([
         Field::text("account", "Account").required().value(old.map_or("", account)).hint("its username in Lectern"),

@@ -26,7 +26,7 @@ use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// The time left is highlighted below this many milliseconds.
+/// A student's remaining time is highlighted once it drops below this many milliseconds.
 const LITTLE_TIME_MS: i64 = 5 * 60 * 1000;
 
 /// Lists the students of a quiz with the state of their attempts.
@@ -62,8 +62,8 @@ impl LiveQuizScreen {
         self.list.restrict(self.section.clone().map(restriction));
     }
 
-    /// Returns the students that an action applies to, and a label for them. If `is_for_room` is set, they are the
-    /// shown section, or everyone if no section is chosen. Otherwise the action applies to the selected student.
+    /// Returns the students that an action applies to, and a label for them. This is the student under the cursor,
+    /// unless `is_for_room` is set. In that case it is the whole shown section, or everyone if no section is chosen.
     fn selection(&self, is_for_room: bool) -> (ExamineeSelection, String) {
         let student = self.list.selected().and_then(|it| it.student.as_ref());
         match &self.section {

@@ -1,7 +1,7 @@
 //! The screen that runs an assignment's tests again. It shows whose grades the new results would change, and applies
 //! them on request.
 //!
-//! The server keeps the rerun, so the user can leave and come back.
+//! The rerun's progress and results are stored on the server, so the user can leave the screen and come back.
 
 use lectern_proto::v1::{self, RerunAction};
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
@@ -24,15 +24,15 @@ use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 use crate::rule_change::Impact;
 
-/// A student, the grade and how it changes.
+/// The student, the assignment (or `course grade`), and the change, such as `9 becomes 7`.
 type Row = [String; 3];
 
-/// Starts, previews, applies, discards and undoes a rerun.
+/// The screen for rerunning an assignment's tests. The user can preview, apply, discard or undo the new results.
 pub struct RerunScreen {
     hw: AssignmentRef,
     list: List<Row, Box<RerunStatus>>,
     change: ConfirmedChange<Change>,
-    /// True while an outdated rerun is discarded to make way for a new one.
+    /// True while the request to discard an outdated rerun is in flight. A new rerun starts once that request succeeds.
     is_restarting: bool,
 }
 

@@ -17,7 +17,7 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The section that a list is limited to. The course's people are loaded on first use.
+/// Tracks which course section a list is filtered to. Loads the roster on first use, to learn who is in each section.
 #[derive(Default)]
 pub struct SectionFilter {
     sections: Option<Vec<Section>>,
@@ -39,7 +39,7 @@ impl SectionFilter {
         }
     }
 
-    /// Handles the response that `select_next` waits for. Returns false for any other message.
+    /// Handles the response to the roster request that `select_next` sent. Returns false for any other message.
     pub fn receive(&mut self, request: RequestId, message: &Message, cx: &mut Cx<'_>) -> bool {
         let Message::People(result) = message else { return false };
         if self.loading.take_if(|loading| *loading == request).is_none() {
@@ -100,7 +100,7 @@ pub struct BySection<L: Listing<Instructor>> {
 }
 
 impl<L: Listing<Instructor>> BySection<L> {
-    /// Wraps a listing of the course with the given slug.
+    /// Adds a section filter to `listing`. `course` is the course's slug.
     pub fn new(listing: L, course: &str) -> Self
     where
         L::Row: InSection,
@@ -108,7 +108,7 @@ impl<L: Listing<Instructor>> BySection<L> {
         Self::with(listing, course, <L::Row as InSection>::is_in)
     }
 
-    /// Wraps a listing. `is_in` decides whether a row concerns a section.
+    /// Adds a section filter to `listing`, using `is_in` to decide whether a row belongs to a section.
     pub fn with(listing: L, course: &str, is_in: fn(&L::Row, &Section) -> bool) -> Self {
         Self { listing, course: course.to_owned(), filter: SectionFilter::default(), is_in }
     }

@@ -1,4 +1,5 @@
-//! The screens that compare submissions: the form, the list of similar pairs, and a pair's passages side by side.
+//! The screens for finding similar submissions with JPlag, a plagiarism detector: a form that starts the comparison, a
+//! list of similar pairs, and a side-by-side view of one pair.
 
 use std::collections::HashSet;
 use std::path::PathBuf;
@@ -65,7 +66,7 @@ pub fn form(hw: &AssignmentRef) -> FormScreen {
 /// Lists the pairs of similar submissions.
 pub struct SimilarScreen {
     options: CompareOptions,
-    /// The command that runs JPlag on the exported work.
+    /// The command line that the user can run to compare the exported submissions with JPlag.
     command: Option<String>,
     is_comparing: bool,
     list: List<ListedPair, Comparison>,
@@ -174,7 +175,7 @@ impl Screen<Instructor> for SimilarScreen {
     }
 }
 
-/// Shows the similar passages of a pair side by side.
+/// Shows the similar passages of two submissions side by side.
 struct PassagesScreen {
     result: PathBuf,
     hw: AssignmentRef,
@@ -215,7 +216,8 @@ fn split_code(line: &str, width: usize) -> Vec<String> {
     rows
 }
 
-/// Lays out a passage in two columns of `width` cells each. Lines that both sides have are highlighted.
+/// Lays out a similar passage from two submissions side by side, in columns of `width` cells each. Highlights the lines
+/// that appear on both sides.
 fn passage_lines(passage: &Passage, width: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
     let (theme, code_width) = (ctx.theme, width.saturating_sub(NUMBER_WIDTH).max(1));
     let [first, second] = &passage.ranges;

@@ -1,4 +1,4 @@
-//! The form that submits work for a student.
+//! The form with which staff submit work on a student's behalf.
 
 use lectern_proto::v1::{self, SubmissionType};
 use lectern_tui_kit::screen::Tone;
@@ -11,7 +11,7 @@ use crate::commands::staff_submission::describe;
 use crate::effects::{Change, Made};
 use crate::model::{AssignmentRef, Model};
 
-/// Returns true if the assignment takes text or files.
+/// Returns true if staff can submit on a student's behalf, which requires an assignment that accepts text or files.
 pub fn is_possible(settings: &v1::AssignmentSettings) -> bool {
     takes_text(settings) || takes_files(settings)
 }
@@ -24,7 +24,8 @@ fn takes_files(settings: &v1::AssignmentSettings) -> bool {
     settings.submission_types().any(|kind| matches!(kind, SubmissionType::Files | SubmissionType::Directory))
 }
 
-/// Builds the form. It has only the fields for the kinds of work that the assignment takes.
+/// Builds the form for submitting on a student's behalf. The text and file fields each appear only if the assignment
+/// accepts that kind of submission.
 pub fn form(
     hw: &AssignmentRef,
     settings: &v1::AssignmentSettings,

@@ -27,7 +27,8 @@ use crate::program::{Cx, Instructor};
 /// The minimum width for showing the student's questions beside their work instead of below it.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
 
-/// Shows a student's standing in a course, and lets the user grade, extend and excuse the student's work.
+/// Shows one student's grades and questions in a course. The user can grade work, grant extensions and excuse the
+/// student from assignments.
 pub struct StudentScreen {
     course: String,
     student: v1::PersonRef,

@@ -1,4 +1,4 @@
-//! Makes the calls of a plan, and uploads the files that they need.
+//! Sends the planned requests that update a whole course, and uploads the files that those requests need.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -46,7 +46,7 @@ pub async fn run(
 
 struct Sender<'a> {
     course: String,
-    /// The ids of the modules, by key.
+    /// Maps each module's key in the course files to the module's id on the server.
     module_ids: BTreeMap<String, String>,
     files: &'a mut Files,
     listener: Listener<'a>,
@@ -110,7 +110,8 @@ impl Sender<'_> {
         Ok(())
     }
 
-    /// Uploads a material's file or an assignment's starter files. Returns an empty id if there are none.
+    /// Uploads a material's file or an assignment's starter files. Returns the upload id, which is empty if there are
+    /// no files.
     async fn upload_files(&mut self, files: &[StoredFile]) -> Result<String> {
         if files.is_empty() {
             return Ok(String::new());

@@ -12,7 +12,7 @@ impl GradingSession {
         self.typed_works().filter(|work_ref| !self.persists_drafts(&work_ref.hw)).count()
     }
 
-    /// Returns the number of refused line comments that have no draft on disk.
+    /// Returns the number of line comments that the cluster refused to save and that have no draft on disk either.
     pub fn unpersisted_comments(&self) -> usize {
         self.pending_comments.refused().filter(|line_ref| !self.persists_drafts(&line_ref.work_ref.hw)).count()
     }
@@ -21,8 +21,9 @@ impl GradingSession {
         self.draft_files.get(hw).is_some_and(|file| !file.failed)
     }
 
-    /// Restores an assignment's drafts from disk as typed input, unless there is newer input. Does nothing if the
-    /// drafts were already restored. Returns the effects that resend any restored line comments.
+    /// Restores an assignment's draft grades and comments, as if the grader had just typed them. Never overwrites newer
+    /// input, and does nothing if the drafts were already restored. Returns the effects that resend any restored line
+    /// comments.
     pub fn restore_drafts(&mut self, hw: &AssignmentRef, drafts: Drafts) -> Vec<Effect> {
         let mut comments = Vec::new();
         if self.draft_files.contains_key(hw) {
@@ -64,7 +65,8 @@ impl GradingSession {
         }
     }
 
-    /// Collects an assignment's typed and in-flight input, which the cluster may not have saved.
+    /// Collects an assignment's grades and line comments that the grader has entered but the cluster may not have
+    /// saved.
     pub(super) fn unsaved_drafts(&self, hw: &AssignmentRef) -> Drafts {
         let sent = self.saves.iter().filter(|(_, save)| save.is_in_flight()).map(|(work_ref, _)| work_ref);
         let work_refs = self.inputs.keys().chain(sent).filter(|work_ref| work_ref.hw == *hw);
@@ -76,8 +78,9 @@ impl GradingSession {
         whole.chain(marks).chain(self.pending_comments.unsaved_drafts(hw)).collect()
     }
 
-    /// Merges the typed and in-flight input for a student's grade. The result always has a base revision. If the input
-    /// is restored after a restart, that revision reveals a conflict with any newer grade.
+    /// Returns the unsaved input for a student's grade, combining a save in flight with anything typed since. The
+    /// result always records which revision of the grade was being edited. If the input is restored after a restart,
+    /// that revision shows whether the grade has changed in the meantime.
     pub(super) fn unsaved_input(&self, work_ref: &WorkRef) -> GradeInput {
         let mut input = self.inputs.get(work_ref).cloned().unwrap_or_default();
         if let Some(sent) = self.pending_grade(work_ref) {

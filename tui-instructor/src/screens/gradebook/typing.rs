@@ -1,8 +1,8 @@
-//! Types scores into the gradebook's cells.
+//! Lets the user type scores directly into the gradebook's cells.
 //!
-//! Each score is sent when the user leaves its cell, and the user doesn't wait for the answer. A score is based on the
-//! grade that the cell had when typing began, so it never overwrites another grader's change. A refused score stays in
-//! its cell until the user sends it again or discards it.
+//! Each score is sent in the background when the user leaves its cell. The request carries the revision that the grade
+//! had when typing began, so it never overwrites another grader's change. If the server refuses a score, the score
+//! stays in its cell until the user sends it again or discards it.
 
 use crossterm::event::{KeyCode, KeyEvent};
 use lectern_cli::format::parse_points;
@@ -25,10 +25,10 @@ use crate::effects::{Change, Effect, Made, TypedScore};
 use crate::model::{AssignmentRef, WorkRef};
 use crate::program::Cx;
 
-/// The audit trail's reason for work that is excused by typing `ex`.
+/// The reason recorded in the audit trail when the user excuses a student by typing `ex` into a cell.
 const EXCUSE_REASON: &str = "excused in the gradebook";
 
-/// The state of typing scores.
+/// The state of the gradebook's typing mode, in which the user enters scores directly into cells.
 #[derive(Default)]
 pub(super) struct Typing {
     /// The text of the selected cell. `None` if the user isn't typing scores.
@@ -37,8 +37,8 @@ pub(super) struct Typing {
     target: Option<Target>,
     /// The scores that are being saved or were refused.
     entries: Vec<Entry>,
-    /// The open dialog that asks to confirm a score above the maximum, and the cursor movement to perform once the user
-    /// confirms.
+    /// Set while a dialog asks the user to confirm a score above the maximum. Holds the dialog's id, and the cursor
+    /// movement to perform once the user confirms.
     question: Option<(RequestId, Action)>,
     /// Whether a reload has moved the selection to another cell. If so, new scores are rejected until the user leaves
     /// typing mode and starts again.
@@ -55,7 +55,7 @@ struct Target {
     attempts: u32,
 }
 
-/// A score that was sent.
+/// A score that was sent to the server, and is either still in flight or was refused.
 struct Entry {
     target: Target,
     text: String,
@@ -92,8 +92,8 @@ impl Typing {
         self.entries.push(Entry { target, text, request, correction: None });
     }
 
-    /// Removes an entry once its score is saved. Any newer input for the same cell gets the saved grade's revision as
-    /// its base. Then sends the queued correction, if any.
+    /// Removes `entries[at]` once its score is saved, and sends the queued correction, if any. Newer input for the same
+    /// cell takes on the saved grade's revision, so that the server doesn't refuse it as a conflict.
     fn finish(&mut self, at: usize, made: &Made, cx: &mut Cx<'_>) {
         let Entry { target, text, mut correction, .. } = self.entries.remove(at);
         if let Made::SetGrade(v1::SetGradeResponse { grade: Some(grade), .. }) = made {
@@ -124,7 +124,8 @@ impl Typing {
 }
 
 impl GradebookSection {
-    /// Starts typing in the selected cell, or in the nearest assignment if a total is selected.
+    /// Enters typing mode in the selected cell. If that cell is a calculated total, first moves to the nearest
+    /// assignment column.
     pub(super) fn start_typing(&mut self) {
         if self.selected_assignment().is_none() {
             let first = self.first_assignment_column();
@@ -176,7 +177,7 @@ impl GradebookSection {
         })
     }
 
-    /// Handles a key while typing. Enter, Tab and the arrows save the cell and move.
+    /// Handles a key in typing mode. Enter, Tab and the arrow keys save the score and move to a neighbouring cell.
     pub(super) fn type_key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
         let step = match key.code {
             KeyCode::Enter | KeyCode::Down => DOWN,
@@ -195,7 +196,8 @@ impl GradebookSection {
         self.save_and_move(step, false, cx);
     }
 
-    /// Edits the selected cell's text, unless the cell takes no score.
+    /// Applies `edit` to the selected cell's text. If a score can't be typed there, as in a calculated column, tells
+    /// the user why instead.
     pub(super) fn edit_text(&mut self, edit: impl FnOnce(&mut LineInput), cx: &mut Cx<'_>) {
         if self.typing.text().is_empty() {
             match self.selected_target() {
@@ -243,14 +245,14 @@ impl GradebookSection {
         self.load_next_page(cx);
     }
 
-    /// Saves the score above the maximum that the user has confirmed.
+    /// Saves a score that exceeds the assignment's maximum points, once the user has confirmed it.
     pub(super) fn confirm_score(&mut self, request: RequestId, cx: &mut Cx<'_>) {
         if let Some((_, step)) = self.typing.question.take_if(|(asked, _)| *asked == request) {
             self.save_and_move(step, true, cx);
         }
     }
 
-    /// Handles the answer to a typed score. Ignores answers to other requests.
+    /// Handles the server's response to saving a score. Ignores responses to other requests.
     pub(super) fn finish_score(&mut self, request: RequestId, result: &Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
         let Some(at) = self.typing.entries.iter().position(|entry| entry.request == Some(request)) else { return };
         let Target { work_ref, student, .. } = self.typing.entries[at].target.clone();
@@ -290,7 +292,8 @@ impl GradebookSection {
         }
     }
 
-    /// Puts the typed and unsaved scores into the grid.
+    /// Shows unsaved scores in their grid cells: the one being typed, those in flight, and those that the server
+    /// refused.
     pub(super) fn show_typed(&mut self) {
         let sent = self.typing.entries.iter().map(|entry| match entry.request {
             Some(_) => (&entry.target, entry.text.clone(), CellKind::Quiet),

@@ -17,10 +17,11 @@ use crate::screens::assignments::{self, due_at_ms};
 /// The maximum number of courses whose assignments are loaded.
 const MAX_COURSES: usize = 10;
 
-/// Loads and holds what the home screen shows besides the courses.
+/// Loads and holds the home screen's tasks, assignments and charts.
 ///
-/// Before a deadline, submissions arrive many times a second. So the data is reloaded at most once per cooldown, and
-/// only one assignment's charts are requested at a time.
+/// Before a deadline, submissions arrive many times a second. To limit the load, each automatic reload starts a
+/// cooldown of a few seconds, during which further reloads wait. Also, only one assignment's charts are requested at a
+/// time.
 pub struct Overview {
     /// The user's pending tasks in all listed courses.
     pub tasks: Table<Task>,
@@ -28,15 +29,15 @@ pub struct Overview {
     pub assignments: Table<v1::Assignment>,
     /// The slug of the course that `assignments` shows.
     course: String,
-    /// The agenda query for each course. It only keeps the number of undecided requests for an extension, because the
-    /// agenda's assignments are stored in the model's cache.
+    /// For each course, the query that loads its assignments and counts its pending extension requests. Only the count
+    /// is kept here. The assignments are stored in the model's cache.
     agendas: BTreeMap<String, LiveQuery<u32>>,
     charts: BTreeMap<AssignmentRef, Result<Box<Charts>, Failure>>,
     /// The assignments whose charts were requested since the last reload.
     fresh_charts: BTreeSet<AssignmentRef>,
     is_loading_charts: bool,
     is_cooling_down: bool,
-    /// Whether something changed during the cooldown.
+    /// Whether a reload was requested too soon after the previous one, and is waiting for the cooldown to end.
     is_stale: bool,
 }
 
@@ -67,7 +68,8 @@ impl Default for Overview {
 }
 
 impl Overview {
-    /// Reloads the assignments and charts, now or after the cooldown. Returns true if it reloads now.
+    /// Reloads the assignments and charts, and returns true. If the previous reload was too recent, postpones this one
+    /// until `end_cooldown` and returns false.
     pub fn reload_soon(&mut self, cx: &mut Cx<'_>) -> bool {
         self.is_stale = self.is_cooling_down;
         if !self.is_cooling_down {
@@ -78,7 +80,8 @@ impl Overview {
         !self.is_stale
     }
 
-    /// Ends the cooldown. Returns true if it reloads, because something changed in the meantime.
+    /// Ends the minimum wait between two reloads. If a reload was postponed during the wait, starts it and returns
+    /// true.
     pub fn end_cooldown(&mut self, cx: &mut Cx<'_>) -> bool {
         self.is_cooling_down = false;
         self.is_stale && self.reload_soon(cx)
@@ -141,7 +144,8 @@ impl Overview {
         self.charts.get(&assignments::reference(assignment))
     }
 
-    /// Requests the charts on the screen, unless they are up to date or another request is in flight.
+    /// Requests the chart data for the assignment being shown, unless the data is up to date or another request for
+    /// charts is in flight.
     pub fn load_charts(&mut self, of_task: bool, cx: &mut Cx<'_>) {
         if let Some(hw) = self.charted(of_task).map(assignments::reference)
             && !self.is_loading_charts
@@ -167,7 +171,8 @@ impl Overview {
             }
             Message::Charts(hw, result) => {
                 self.is_loading_charts = false;
-                // Old charts are more useful than an error. The title line shows that the server is down.
+                // If a reload fails, keep the old charts, which are more useful than an error. The title line already
+                // tells the user when the server is down.
                 if result.is_ok() || !matches!(self.charts.get(&hw), Some(Ok(_))) {
                     self.charts.insert(hw, result);
                 }

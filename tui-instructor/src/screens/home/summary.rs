@@ -14,12 +14,13 @@ use crate::screens::{assignments, charts, words};
 
 /// The chart of submissions covers at least this many days.
 const MIN_DAYS: usize = 7;
-/// The number of days that plain mode lists.
+/// The number of days whose submission counts are listed in plain (screen reader) mode.
 const PLAIN_DAYS: usize = 4;
-/// A narrower list of failed tests has no bars, which leaves more space for the names.
+/// The minimum width at which the list of failed tests has bars. Below it, the space goes to the test names.
 const MIN_WIDTH_FOR_BARS: u16 = 26;
 
-/// Draws the charts side by side, or a few sentences in plain mode. `data` is `None` while it is loading.
+/// Draws the charts side by side, or a few sentences in plain (screen reader) mode. `data` is `None` while it is
+/// loading.
 pub fn view(
     assignment: &v1::Assignment,
     data: Option<&Result<Box<Charts>, Failure>>,
@@ -120,7 +121,7 @@ fn day_label(day: Date) -> String {
 /// sorted.
 fn per_day(times: &[i64], max_days: usize, ctx: &RenderContext) -> Vec<(Date, u32)> {
     let day_of = |ms: &i64| to_local(*ms, &ctx.zone).date();
-    // A wide chart shows more days, so that its columns fill it.
+    // Columns have a maximum width, so a wide chart needs more days to fill its area.
     let min_days = MIN_DAYS.max(max_days * 2 / charts::MAX_COLUMN_WIDTH);
     let (mut days, mut rest, mut next) = (Vec::new(), times, times.last().map(day_of));
     while let Some(day) = next.filter(|_| days.len() < max_days && (days.len() < min_days || !rest.is_empty())) {
@@ -171,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn counts_days_in_user_zone() {
+    fn daily_submission_counts_use_local_time_zone() {
         const HOUR_MS: i64 = 3_600_000;
         let mut ctx = RenderContext::new(ThemeName::Mono, false);
         let counts = |ctx: &RenderContext, max_days| -> Vec<u32> {

@@ -13,7 +13,7 @@ use crate::screens::queue::QueueScreen;
 use crate::screens::regrades::Regrades;
 use crate::screens::time_requests::TimeRequests;
 
-/// An unpublished assignment is listed if it is due within this time.
+/// The user is reminded to publish an assignment if it is due within this time.
 const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
 /// Short labels are padded to this width, so that the titles after them line up.
 const LABEL_WIDTH: usize = 11;
@@ -29,7 +29,7 @@ pub struct Task {
     count: u32,
 }
 
-/// The kinds of tasks. Those that a student is waiting for come first.
+/// The kinds of tasks, in display order. Students' requests and questions come first, because someone awaits a reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
     Extensions,
@@ -59,7 +59,7 @@ impl Task {
         format!("{}/{}/{:?}", self.course, self.assignment.as_ref().map_or("", |it| &it.slug), self.kind)
     }
 
-    /// Opens the screen on which the task is done.
+    /// Opens the screen where the user can do the task, such as the grading queue.
     pub fn open(&self, cx: &mut Cx<'_>) {
         let course = &self.course;
         match (self.kind, self.assignment.clone()) {

@@ -1,4 +1,4 @@
-//! The steps for assignments, with their rubrics, quizzes, checkers and extensions.
+//! Plans the requests that create and update assignments, with their rubrics, quizzes, checkers and extensions.
 
 use lectern_archive::{Assignment, Checker, Kind, NEW_ACCESS_CODE, PartId, Quiz};
 use lectern_cli::text;
@@ -10,7 +10,8 @@ use super::{Planned, Planner, Write};
 const ACCESS_CODE_CHARS: usize = 8;
 
 impl Planner<'_> {
-    /// Creates and updates assignments, but publishes none. `numbers` has the server's number of each question.
+    /// Plans the creation and update of assignments, without publishing any yet. `numbers[i]` is the number that the
+    /// target course's question `i` has in the server's question bank.
     pub(super) fn assignments(&mut self, numbers: &[u32]) -> Planned {
         let (target, live) = (self.target, self.live);
         for assignment in &live.course.assignments {
@@ -34,7 +35,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Sets the extensions, and then the prerequisites and whether assignments are published.
+    /// Plans the last changes to assignments: first sets the sections' deadline extensions, then each assignment's
+    /// prerequisite and `published` flag.
     pub(super) fn finish_assignments(&mut self) -> Planned {
         let target = self.target;
         for extension in &target.overrides {
@@ -125,7 +127,8 @@ impl Planner<'_> {
             has_new_files.then(|| assignment.attachments.clone());
     }
 
-    /// Scales an assignment's typed scores to its new points, if the user has asked for that.
+    /// Scales manually entered scores when an assignment's maximum points change, so that 8/10 becomes 16/20. Does
+    /// nothing unless the user asked for scaling.
     fn scale(&mut self, part: &PartId, from: i64, to: i64) {
         if !self.options.scale || from == to || from == 0 || to == 0 {
             return;
@@ -140,7 +143,7 @@ impl Planner<'_> {
         self.push(part, Write::ChangeGrades(request));
     }
 
-    /// Returns an assignment's points in the target.
+    /// Returns the maximum points that an assignment should have once all changes are made.
     fn target_points(&self, slug: &str) -> i64 {
         self.target.assignments.iter().find(|it| it.slug == slug).map_or(0, |it| it.points)
     }
@@ -209,7 +212,7 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Returns the request that removes a checker.
+    /// Returns a `SetChecker` request without settings. Sent as it is, the request removes the assignment's checker.
     fn checker_request(&mut self, part: &PartId) -> v1::SetCheckerRequest {
         v1::SetCheckerRequest {
             course: self.course.clone(),
@@ -226,7 +229,8 @@ impl Planner<'_> {
             return Ok(());
         }
         let (has_new_tests, mut settings) = (self.differs_in(&part, "tests"), checker.settings()?);
-        // An administrator's approval of the setup script covers only the files that were reviewed.
+        // An administrator approves a checker's setup script for specific files. Keep that approval only if the test
+        // files and the image are unchanged.
         if let Some(current) = self.live.checkers.get(slug).filter(|_| !has_new_tests) {
             (settings.has_setup, settings.setup_approved) =
                 (current.has_setup, current.setup_approved && current.image == settings.image);

@@ -1,4 +1,4 @@
-//! The steps for modules, materials, saved comments and announcements.
+//! Plans the requests that create and update modules, materials, saved comments and announcements.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,8 @@ use lectern_proto::v1;
 use super::{Planner, Write};
 
 impl Planner<'_> {
-    /// Returns the positions to set, so that the server lists these parts in this order.
+    /// Returns the new positions that make the server list these modules or materials in the order of `parts`. Returns
+    /// an empty map if the order is already right.
     fn new_positions(&self, parts: &[PartId]) -> BTreeMap<PartId, u32> {
         let position = |part: &PartId| self.live.numbers.get(part).copied();
         // The server sorts by position and then by age. It adds new parts at the end.

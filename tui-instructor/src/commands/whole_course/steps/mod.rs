@@ -1,7 +1,9 @@
-//! Works out the calls that turn a live course into a target course. Nothing here talks to the server.
+//! Plans the requests that turn a course as it is on the server (the live course) into the course that the user wants
+//! (the target). Nothing here talks to the server.
 //!
-//! The order of the calls follows what the server requires. Parts exist before anything refers to them, and are deleted
-//! after the last reference is gone. Students see an assignment only once it is complete.
+//! The order of the requests matters. Each part of the course, such as a module or an assignment, is created before
+//! anything refers to it, and deleted only after the last reference is gone. An assignment is published only once it is
+//! fully set up.
 
 mod assignments;
 mod content;
@@ -16,11 +18,11 @@ use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT
 
 use super::live::Live;
 
-/// The length of the text that replaces an assignment's description in a preview.
+/// The length of the filler text that is sent instead of an assignment's description when previewing grade changes.
 const PREVIEW_TEXT_BYTES: usize = 400;
 
 /// Declares [`Write`]. Each entry gives a variant's name and its request type. The `rules` block lists the writes that
-/// the server can preview.
+/// can be sent to the server for a preview of their effect on grades.
 macro_rules! writes {
     (rules { $($rule:ident, $rule_request:ident;)* } others { $($other:ident, $other_request:ident;)* }) => {
         /// A call that changes the course.
@@ -94,23 +96,26 @@ writes! {
 /// One planned call, with the data needed to complete its request just before it is sent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// The part that the call changes.
+    /// The part of the course that the call changes, such as one assignment.
     pub part: PartId,
     pub write: Write,
     /// The files to upload. For a checker, these are its tests.
     pub files: Option<Vec<StoredFile>>,
     /// A checker's public tests.
     pub public: Vec<StoredFile>,
-    /// The key of the module whose id the request needs.
+    /// The key of the module that the request refers to. The module's id is filled in just before sending, because a
+    /// new module has no id until it is created.
     pub module: Option<String>,
-    /// The number that the first new question must get, because later steps refer to it.
+    /// If the call creates questions, the number that the server must assign to the first one. Later steps already
+    /// refer to the new questions by their predicted numbers.
     pub first_number: u32,
-    /// A note for the user, once the call is made.
+    /// A note to show the user after the call succeeds.
     pub note: Option<String>,
 }
 
 impl Step {
-    /// Returns the step as part of a preview, or `None` if it has no effect on grades or on later steps.
+    /// Converts the step to a request for previewing its effect on grades. Returns `None` if the preview leaves the
+    /// step out, for example because it affects neither grades nor later steps.
     pub fn to_rule_change(&self) -> Option<Request> {
         let mut request = self.write.to_rule_change()?;
         let settings = match &mut request {
@@ -131,18 +136,19 @@ impl Step {
     }
 }
 
-/// How to make the changes.
+/// Options that apply to all planned changes.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Options {
-    /// Whether posted grades may fall.
+    /// Whether the changes may lower grades that students can already see.
     pub lower: bool,
-    /// Whether to scale the scores that graders typed when an assignment's points change.
+    /// Whether to scale manually entered scores when an assignment's maximum points change.
     pub scale: bool,
-    /// The reason for the audit trail.
+    /// The reason for the changes, which is recorded in the audit trail.
     pub reason: &'static str,
 }
 
-/// Returns the steps from `live` to `target`, whose parts are `parts`.
+/// Returns the steps that turn the course on the server (`live`) into `target`. `parts` is `target` split into its
+/// assignments, modules and so on.
 pub fn plan(target: &Course, parts: &Parts, live: &Live, options: Options) -> Result<Vec<Step>> {
     let mut planner = Planner {
         course: target.about.slug.clone(),
@@ -160,7 +166,7 @@ pub fn plan(target: &Course, parts: &Parts, live: &Live, options: Options) -> Re
     Ok(planner.steps)
 }
 
-/// The result of a planner's method. The error says what is wrong with the target.
+/// The result of a `Planner` method. The error message says what is invalid in the target course.
 type Planned<T = ()> = std::result::Result<T, String>;
 
 struct Planner<'a> {
@@ -225,13 +231,14 @@ impl Planner<'_> {
         self.wanted.get(part) != self.current.get(part)
     }
 
-    /// Returns true if a field of a part has to change. That includes every field that a new part has.
+    /// Returns true if `field` of `part` differs between the server's course and the target course. If the part is new,
+    /// every field that it has counts as different.
     fn differs_in(&self, part: &PartId, field: &str) -> bool {
         self.wanted.get(part).and_then(|it| it.fields.get(field))
             != self.current.get(part).and_then(|it| it.fields.get(field))
     }
 
-    /// Returns the parts of one kind that only the live course has.
+    /// Returns the course parts of one kind, such as modules, that exist on the server but not in the target course.
     fn removed(&self, kind: Kind) -> Vec<PartId> {
         self.live.parts.of_kind(kind).filter(|it| !self.wanted.contains_key(&it.id)).map(|it| it.id.clone()).collect()
     }
@@ -240,7 +247,8 @@ impl Planner<'_> {
         self.live.ids.get(part).cloned().unwrap_or_default()
     }
 
-    /// Returns the revision to send with the next update of a part, and increments the tracked revision.
+    /// Returns the base revision to send with the next update of `part`. Also increments the planner's copy of the
+    /// revision, as the server will when it applies that update.
     fn next_revision(&mut self, part: &PartId) -> u64 {
         let revision = self.revisions.entry(part.clone()).or_default();
         *revision += 1;
@@ -303,8 +311,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Returns the target's allowances, plus the current allowances that the target doesn't have. Existing allowances
-    /// keep their order.
+    /// Returns the target course's allowances (per-student budgets, such as two retakes), plus those that only the
+    /// current policy has. Existing allowances keep their order.
     fn all_allowances(&self) -> Vec<lectern_archive::Units> {
         let mut all = self.policy.allowances.clone();
         for wanted in &self.target.policy.allowances {

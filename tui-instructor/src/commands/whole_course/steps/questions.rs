@@ -1,4 +1,4 @@
-//! The steps for the question bank.
+//! Plans the requests that update a course's question bank.
 
 use lectern_archive::{Kind, PartId};
 use lectern_proto::v1;
@@ -11,7 +11,8 @@ const MAX_BATCH_ITEMS: usize = 50;
 const MAX_BATCH_BYTES: usize = 1 << 20;
 
 impl Planner<'_> {
-    /// Creates, changes and restores questions. Returns the server's number for each question of the target.
+    /// Plans the requests that create, update and unarchive questions. Returns the number that each of the target
+    /// course's questions will have in the server's question bank.
     pub(super) fn questions(&mut self) -> Planned<Vec<u32>> {
         let (target, live) = (self.target, self.live);
         let existing = live.numbers.iter().filter(|(part, _)| part.kind == Kind::Question);
@@ -47,7 +48,8 @@ impl Planner<'_> {
         Ok(numbers)
     }
 
-    /// Adds a question to the last step if that is a batch with room for it.
+    /// Plans the creation of a question. Appends it to the previous step if that is a `CreateItems` request that isn't
+    /// full and has the same `drafted` flag. Otherwise starts a new request.
     fn create_question(&mut self, part: &PartId, content: v1::ItemContent, drafted: bool, number: u32) {
         if let Some(Step { write: Write::CreateItems(batch), .. }) = self.steps.last_mut()
             && batch.drafted == drafted
@@ -66,8 +68,8 @@ impl Planner<'_> {
         self.push(part, Write::ArchiveItem(request));
     }
 
-    /// Archives questions, and releases them for practice or withdraws them. This comes after the quizzes, because a
-    /// quiz can keep an archived question but not gain one.
+    /// Archives questions, and sets which questions students may practise. This must run after the quizzes are set,
+    /// because an archived question can stay in a quiz but can't be added to one.
     pub(super) fn archive_and_release(&mut self, numbers: &[u32]) {
         let (target, live) = (self.target, self.live);
         let (mut released, mut withdrawn) = (Vec::new(), Vec::new());

@@ -21,13 +21,13 @@ fn steps(target: &Course, live: &Live) -> Vec<Step> {
     plan(target, &Parts::of(target).unwrap(), live, Options::default()).unwrap()
 }
 
-/// Returns the names of the writes.
+/// Returns the name of each step's `Write` variant, such as `CreateModule`.
 fn names(steps: &[Step]) -> Vec<String> {
     steps.iter().map(|step| format!("{:?}", step.write).split('(').next().unwrap().to_owned()).collect()
 }
 
 #[test]
-fn publishes_quiz_last() {
+fn new_quiz_is_published_after_its_questions_are_set() {
     let quiz = "access_code = true\n[[entry]]\nitem = 'why'\n";
     let target = course(
         "",
@@ -47,14 +47,14 @@ fn publishes_quiz_last() {
         panic!("{:?}", names(&steps));
     };
     assert!(!create.settings.as_ref().unwrap().published && publish.settings.as_ref().unwrap().published);
-    // Setting the questions changes the points, which counts as a revision.
+    // Creating the assignment gives it revision 1. Setting the quiz then changes its points, which gives it revision 2.
     assert_eq!(publish.revision, 2);
     let quiz = quiz.settings.as_ref().unwrap();
     assert_eq!((quiz.entries[0].item, steps[0].first_number, quiz.access_code.len()), (8, 8, 8));
 }
 
 #[test]
-fn uploads_only_changed_files() {
+fn files_are_uploaded_only_if_they_changed() {
     let with = |task: &str, test: &str| {
         let task = format!("+++\ntitle = 'A'\npoints = 1\n{task}\n+++\n");
         let files =
@@ -72,7 +72,7 @@ fn uploads_only_changed_files() {
 
 /// An assignment must exist before a formula can refer to it, and can't be deleted while a formula still does.
 #[test]
-fn changes_policy_between_creations_and_deletions() {
+fn formulas_change_between_creating_and_deleting_assignments() {
     let with = |slug: &str| {
         let policy =
             format!("[[policy.column]]\nname = 'sum1'\nformula = '{slug}'\n[[allowance]]\nkey = '{slug}'\nunits = 1\n");
@@ -99,7 +99,7 @@ fn modules_are_renumbered_only_if_order_changes() {
 }
 
 #[test]
-fn batches_new_questions() {
+fn new_questions_are_created_in_batches() {
     let question = |number: usize| {
         format!("[[item]]\nkey = 'q{number}'\nkind = 'essay'\nprompt = 'Why?'\ndrafted = {}\n", number == 0)
     };
