@@ -28,9 +28,10 @@ umoci config --image layout:tiny --config.env GREETING=hello --config.env PATH=/
 skopeo copy --quiet oci:layout:tiny docker-archive:docker.tar
 skopeo copy --quiet oci:layout:tiny oci-archive:oci.tar"#;
 
-/// Builds the image in `folder`, and returns its files in Docker's and OCI's formats.
+/// Builds the test image in `folder`. Returns the paths of two archives of it, in Docker's format and in OCI's.
 ///
-/// The image has bash, a few core utilities, and `greet`, which prints `hello` if the image's variables are set.
+/// The image has bash, a few core utilities, and a `greet` script. `greet` prints `hello` only if it is run with the
+/// environment variables that the image defines.
 pub fn build(folder: &Path) -> [PathBuf; 2] {
     fs::create_dir_all(folder).expect("the folder is writable");
     let output = Command::new("bash").args(["-ec", BUILD]).current_dir(folder).output().expect("bash starts");

@@ -3,7 +3,7 @@
 use lectern_tests::Class;
 
 #[test]
-fn staff_run_a_course_with_sections() {
+fn staff_can_run_a_course_with_sections() {
     let class = Class::with_nodes(1);
     let (ada, bob) = (&class.student, class.another_student("bob"));
     let staff = |line: &str| class.instructor.run(&line.split(' ').collect::<Vec<_>>());

@@ -27,7 +27,7 @@ impl Example {
         example
     }
 
-    /// Runs a `course` subcommand on the folder.
+    /// Runs a `course` subcommand, such as `plan`, on the example folder.
     fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
         self.class.admin.run(&[&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat())
     }
@@ -56,12 +56,12 @@ impl Example {
 }
 
 #[test]
-fn merges_folder_edits_with_server_edits() {
+fn folder_edits_are_merged_with_server_edits() {
     let example = Example::new();
     example.assert_in_step();
     assert_eq!(example.run("course show demo")["state"], "unpublished");
 
-    // An edit on the server survives an apply, and a pull brings it into the folder.
+    // `course apply` keeps an edit that was made on the server, and `course pull` copies that edit into the folder.
     example.run("assignment update demo/hw1 --title Screen");
     example.edit(TASK, "# attempts = 5", "attempts = 5");
     example.edit("materials/welcome.md", "Start", "Begin");
@@ -113,7 +113,7 @@ fn plan_shows_whose_grades_change() {
     // The plan must predict the effect of a group and an assignment that don't exist on the server yet.
     example.class.file("demo/assignments/exam/task.md", "+++\ntitle = 'Exam'\npoints = 50\ngroup = 'exams'\n+++\n");
     example.edit("course.toml", "[[module]]", "[[group]]\nkey = 'exams'\nweight = 100\n\n[[module]]");
-    // The preview must also cope with a long plan.
+    // Add many assignments, to check that the effect on grades is still predicted for a long plan.
     for number in 0..60 {
         let task = "+++\ntitle = 'A'\npoints = 1\npublished = false\n+++\n";
         example.class.file(&format!("demo/assignments/a{number}/task.md"), task);
@@ -122,8 +122,9 @@ fn plan_shows_whose_grades_change() {
     let change = &impact["letter_changes"][0];
     assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");
 
-    // Deleting `hw1` is refused before anything is changed, so `exam` isn't created either. Note that `hw1` differs on
-    // the server: its tests still have a total of 10 points, which the folder doesn't state.
+    // The server refuses to delete `hw1`, and this is detected before anything is changed, so `exam` isn't created
+    // either. `--overwrite` is needed because `hw1` differs on the server: its tests there still have a total of 10
+    // points, which the folder doesn't state.
     fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
     example.course("apply", &["--yes", "--delete", "--overwrite", "hw1"]).refused(REFUSED, "WRONG_STATE");
     example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");

@@ -1,4 +1,5 @@
-//! Tests that the git remote keeps its history, using real git. `ssh.rs` and `checks.rs` cover the gate and runners.
+//! Tests that Lectern's git remote keeps the history that students push, using real git. See `ssh.rs` for git through
+//! the SSH gate, and `checks.rs` for git on runners.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -13,9 +14,9 @@ use serde_json::Value;
 
 /// The content of the starter file `walk.py`.
 const WALK: &str = "first\n2\n3\n4\n5\n6\n7\nlast\n";
-/// Pulls with a merge.
+/// The git arguments to pull with a merge.
 const MERGE: [&str; 2] = ["pull", "--no-rebase"];
-/// Pulls with a rebase.
+/// The git arguments to pull with a rebase.
 const REBASE: [&str; 2] = ["pull", "--rebase"];
 
 /// An assignment whose starter files are `walk.py` and the program `run.sh`.
@@ -71,7 +72,7 @@ impl<'a> Homework<'a> {
         clone.ok(&["update-ref", "refs/remotes/origin/main", "HEAD"]);
     }
 
-    /// Submits these files as Ada, without git. Each file contains its name.
+    /// Submits files as Ada, without git. Each file's content is its own name.
     fn submit(&self, names: &[&str]) {
         let paths: Vec<String> =
             names.iter().map(|name| self.class.file(&format!("{}/loose/{name}", self.slug), name)).collect();
@@ -79,7 +80,7 @@ impl<'a> Homework<'a> {
         self.class.student.run(&args).ok();
     }
 
-    /// Corrects the first line of `walk.py`.
+    /// Has the instructor update the starter files, changing the first line of `walk.py` to `corrected`.
     fn correct(&self, options: &[&str]) -> RunResult {
         self.class.file(&format!("{}/starter/walk.py", self.slug), WALK.replace("first", "corrected"));
         let starter = self.path("starter");
@@ -93,7 +94,7 @@ impl<'a> Homework<'a> {
         self.class.attempts(&self.class.student, &self.name)
     }
 
-    /// Returns the attempt that counts for Ada.
+    /// Returns the attempt that counts towards Ada's grade.
     fn counted(&self) -> Value {
         self.class.instructor.run(&["submission", "show", &self.name, "ada"]).json()
     }
@@ -107,7 +108,8 @@ impl<'a> Homework<'a> {
         names.join(" ")
     }
 
-    /// Asserts that a new clone has the same commit as `pushed`, and a complete history.
+    /// Clones the assignment again, and asserts that the new clone has the same `HEAD` as `pushed` and a complete
+    /// history. Returns the new clone.
     #[track_caller]
     fn assert_stored(&self, pushed: &Repository) -> Repository {
         let clone = self.clone_to(&format!("clone-of-{}", pushed.id("HEAD")));
@@ -125,7 +127,7 @@ fn is_executable(clone: &Repository, name: &str) -> bool {
     clone.folder.join(name).metadata().unwrap().permissions().mode() & 0o100 != 0
 }
 
-/// Puts Ada and a new student, Bob, into a team of the set `pairs`. Returns Bob.
+/// Creates the team set `pairs`, with one team of Ada and a new student, Bob. Returns Bob.
 fn team_up(class: &Class) -> Person {
     let bob = class.another_student("bob");
     class.instructor.run(&["team", "create", "cs101", "pairs"]).ok();
@@ -133,8 +135,8 @@ fn team_up(class: &Class) -> Person {
     bob
 }
 
-/// Starts a push in each clone, runs `meanwhile` once both have passed git's own checks, and then lets both continue.
-/// Returns the clone whose push was refused.
+/// Makes two clones push at the same time, and asserts that exactly one succeeds. Returns the clone whose push was
+/// refused. Both pushes are paused after git's own checks, while `meanwhile` runs.
 fn race(clones: [&Repository; 2], meanwhile: impl FnOnce()) -> &Repository {
     const HOOK: &str = "#!/bin/sh\ntouch .git/ready\nwhile [ -e .git/ready ]; do sleep 0.05; done\n";
     let pushes: [Child; 2] = clones.map(|clone| {
@@ -210,8 +212,8 @@ fn pull_merges_corrected_starter_files() {
     pulls.ok(&MERGE);
     assert_eq!(pulls.read("walk.py"), merged);
 
-    // Once the student has pushed, `origin/main` stays at the submitted commit. The correction must be pulled from the
-    // `starter` branch.
+    // Once the student has pushed, `origin/main` stays at the submitted commit. The corrected starter files must then
+    // be pulled from the `starter` branch.
     pushes.ok(&["push"]);
     assert!(pushes.ok(&["fetch"]).contains("git pull --no-rebase origin starter"));
     assert_eq!(pushes.id("origin/main"), pushes.id("HEAD"));
@@ -224,7 +226,7 @@ fn pull_merges_corrected_starter_files() {
 /// After `--forget-starters`, an existing clone is based on starter files that the server no longer has. The same
 /// happens if the starter files were replaced before the cluster was upgraded to store git history.
 #[test]
-fn old_clone_can_push_after_forget_starters() {
+fn clone_can_push_after_its_starter_files_are_deleted() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-forgotten", &[]);
     let old = homework.clone_to("old");
@@ -263,11 +265,12 @@ fn non_git_submission_appears_as_a_commit() {
 }
 
 #[test]
-fn disallowed_files_stay_in_history() {
+fn disallowed_files_are_kept_in_git_but_not_submitted() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-python", &["--extension", "py", "--max-file-bytes", "100"]);
     let clone = homework.clone_to("clone");
-    // Existing clones have this file in their root commit, so its content must never change.
+    // Students' existing clones have `.lectern.toml` in their root commit, so Lectern must keep generating exactly this
+    // content.
     let marker = "assignment = \"cs101/git-python\"\nfiles_alone = false\nnot_taken = [\"run.sh\", \".gitignore\", \".ignore\"]\n";
     assert_eq!(clone.read(".lectern.toml").unwrap(), marker);
     clone.commit("README.md", "long ".repeat(100));
@@ -315,8 +318,8 @@ fn shallow_repository_is_submitted_without_history() {
     shallow.ok(&["push", &homework.address, "main"]);
     assert_eq!(homework.counted_files(), "a.py b.py c.py");
 
-    // The server didn't store the last pushed commit, so git can't tell that this push would drop it. The `pre-receive`
-    // hook refuses the push instead, unless the student passes `-o force`.
+    // The earlier pushes stored files but no commits, so git can't tell that pushing an amended commit would drop the
+    // last one. Lectern's `pre-receive` hook refuses the push instead, unless the student passes `-o force`.
     shallow.ok(&["commit", "--amend", "--message", "Other words"]);
     shallow.fails(&["push", "--force", &homework.address, "main"], "git push -o force");
     shallow.ok(&["push", "-o", "force", &homework.address, "main"]);
@@ -324,7 +327,7 @@ fn shallow_repository_is_submitted_without_history() {
 }
 
 #[test]
-fn grader_gets_history_and_changes() {
+fn grader_can_fetch_history_and_diff_attempts() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-graded", &[]);
     let (clone, fetched) = (homework.clone_to("clone"), homework.folder("fetched"));
@@ -352,7 +355,7 @@ fn grader_gets_history_and_changes() {
 
 /// A modified client can send arbitrary bytes as its git pack. A new clone must still contain the submitted files.
 #[test]
-fn damaged_pack_is_treated_as_absent() {
+fn clone_ignores_damaged_git_pack() {
     let class = Class::shared();
     let homework = Homework::new(&class, "git-damaged", &[]);
     let clone = homework.clone_to("clone");
@@ -416,7 +419,7 @@ fn teammates_keep_each_others_work() {
     of_carl.ok(&["push"]);
     homework.assert_stored(&of_carl);
 
-    // A history that exceeds the quota doesn't prevent a submission.
+    // If the git history would exceed the student's storage quota, the files are still submitted, without the history.
     class.admin.run(&["course", "update", "cs101", "--student-quota-bytes", "50000"]).ok();
     make_file(&of_carl.folder.join("big"), 90_000, 1);
     of_carl.commit("d.py", "d");

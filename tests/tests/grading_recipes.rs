@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 const PAGE: &str = include_str!("../../docs/grading.md");
 
-/// Returns the commands in the code blocks below a heading, split into arguments.
+/// Returns the example commands under `heading` in `docs/grading.md`, each split into arguments.
 fn commands(heading: &str) -> Vec<Vec<String>> {
     let section = PAGE.split_once(&format!("# {heading}\n")).expect("the page has the heading").1;
     let section = section.split("\n##").next().unwrap();
@@ -20,7 +20,7 @@ fn commands(heading: &str) -> Vec<Vec<String>> {
     lines.map(split).collect()
 }
 
-/// Runs the commands below a heading, and returns the output of the last one.
+/// Runs the example commands under `heading` in `docs/grading.md`, and returns the output of the last one.
 fn run(class: &Class, heading: &str) -> Value {
     let run =
         |command: &Vec<String>| class.instructor.run(&command.iter().map(String::as_str).collect::<Vec<_>>()).json();
@@ -55,7 +55,7 @@ fn result(class: &Class) -> (Value, Value) {
 fn documented_recipes_produce_expected_grades() {
     let class = course();
     let staff = |args: &[&str]| drop(class.instructor.run(args).ok());
-    // 80 % in the homework and 65 % in the exams.
+    // Ada has 80 % in the homework and 65 % in the exams, which are weighted 40 to 60.
     assert_eq!(result(&class), (json!("71.00"), json!("C")));
 
     run(&class, "The final must be passed");

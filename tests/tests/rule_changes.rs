@@ -15,7 +15,7 @@ fn graded_class() -> Class {
     class
 }
 
-/// Returns ada's score in an assignment, and whether it is frozen.
+/// Returns Ada's score in an assignment, and whether it is frozen (kept higher than the current rules would give).
 fn cell(class: &Class, slug: &str) -> (String, bool) {
     let book = class.instructor.run_line("gradebook show cs101").json();
     let cell = &book["rows"][0]["cells"][slug];

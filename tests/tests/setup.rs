@@ -1,4 +1,5 @@
-//! Sets up machines with `setup` and `join`. Each machine is a folder (`--root`) and a loopback address.
+//! Tests installing Lectern with `setup` and `join`. Each machine is simulated by a folder (`--root`) and a loopback
+//! address.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,10 +14,10 @@ use lectern_tests::wait::{self, TIMEOUT};
 use lectern_tests::{Person, RunResult};
 use serde_json::Value;
 
-/// The exit code of an installation that a test interrupted.
+/// The exit code of `setup` or `join` when a test interrupts it with `LECTERN_FAULT_SETUP_AFTER`.
 const INTERRUPTED: i32 = 137;
 
-/// A site's machines, numbered from 1.
+/// The simulated machines of one Lectern installation, numbered from 1.
 struct Site {
     folder: tempfile::TempDir,
     net: String,
@@ -30,7 +31,7 @@ impl Site {
         Self { folder: tempfile::tempdir().unwrap(), net, _claim: claim, running: BTreeMap::new() }
     }
 
-    /// Returns a site whose first machine is a running cluster, and the result of its `setup`.
+    /// Sets up and starts a one-node cluster on machine 1. Returns the site and the JSON output of `setup`.
     fn with_cluster() -> (Self, Value) {
         let mut site = Self::new();
         let result = site.run(&site.setup(1)).json();
@@ -87,12 +88,12 @@ impl Site {
         format!("lectern-server join {token} {}", self.node_options(machine))
     }
 
-    /// Runs the monitor on a node's machine.
+    /// Runs `lectern-monitor` on a machine that hosts a node.
     fn monitor(&self, machine: u8, args: &str) -> RunResult {
         self.run(&format!("lectern-monitor --node-dir {machine}/var/lib/lectern --json {args}"))
     }
 
-    /// Creates a token on the node `from`, for a new machine.
+    /// Asks the node on machine `from` for a token that lets `machine` join. `kind` is `node`, `runner` or `tutor`.
     fn add(&self, from: u8, kind: &str, machine: u8) -> String {
         wait::until_ok("a token", TIMEOUT, || {
             let result = self.monitor(from, &format!("add {kind} {}", self.host(machine)));
@@ -117,7 +118,8 @@ impl Site {
         }
     }
 
-    /// Waits until the doctor's first finding for `check` has this level. Returns its message.
+    /// Runs `lectern-monitor doctor` until its first finding for `check` has the severity `level`, such as `warning`.
+    /// Returns the finding's message.
     fn await_finding(&self, check: &str, level: &str) -> String {
         wait::until_ok("a finding", TIMEOUT, || {
             let result = self.monitor(1, "doctor");
@@ -128,7 +130,8 @@ impl Site {
         })
     }
 
-    /// Returns the username that a worker's token signs in as, or `None` if the cluster refuses the token.
+    /// Runs `whoami` with the access token in `token_file`. Returns its output, or `None` if the cluster refuses the
+    /// token.
     fn whoami(&self, cluster: &Value, token_file: &str) -> Option<String> {
         let address = cluster["address"].as_str().unwrap();
         let result = self.run(&format!("lectern-student --endpoint {address} --token-file {token_file} whoami --json"));
@@ -150,7 +153,7 @@ fn assert_refused(result: &RunResult, message: &str) {
 }
 
 #[test]
-fn interrupted_setup_resumes() {
+fn interrupted_setup_can_be_resumed() {
     let mut site = Site::new();
     let setup = site.setup(1);
     assert!(site.run(&format!("{setup} --dry-run")).ok().stderr.contains("etc/lectern/server.toml"));
@@ -215,7 +218,7 @@ fn setup_accepts_node_restored_from_backup() {
 }
 
 #[test]
-fn interrupted_join_resumes() {
+fn interrupted_node_join_can_be_resumed() {
     let (mut site, _) = Site::with_cluster();
     let token = site.add(1, "node", 2);
     let join = site.join(2, &token);
@@ -230,7 +233,7 @@ fn interrupted_join_resumes() {
 }
 
 #[test]
-fn nodes_join_without_first_machine() {
+fn node_can_join_after_first_machine_is_lost() {
     let (mut site, _) = Site::with_cluster();
     for machine in [2, 3] {
         site.run(&site.join(machine, &site.add(1, "node", machine))).ok();
@@ -247,7 +250,7 @@ fn nodes_join_without_first_machine() {
 }
 
 #[test]
-fn join_checks_token() {
+fn joining_with_invalid_token_is_refused() {
     let (site, _) = Site::with_cluster();
     let token = site.add(1, "node", 2);
     let (secret, contacts) = token.split_once('@').unwrap();
@@ -264,7 +267,7 @@ fn join_checks_token() {
 }
 
 #[test]
-fn interrupted_tutor_join_resumes() {
+fn interrupted_tutor_join_can_be_resumed() {
     let (mut site, _) = Site::with_cluster();
     let (token, host) = (site.add(1, "tutor", 2), site.host(2));
     let join = format!("lectern-tutor join {token} --listen {host} --root 2");
@@ -283,7 +286,7 @@ fn interrupted_tutor_join_resumes() {
 }
 
 #[test]
-fn interrupted_runner_join_resumes() {
+fn interrupted_runner_join_can_be_resumed() {
     let (site, cluster) = Site::with_cluster();
     let join = |machine: u8, token: &str| format!("lectern-runner join {token} --root {machine}");
     let token = site.add(1, "runner", 2);

@@ -8,7 +8,7 @@ use crate::git::Repository;
 const REFUSED: i32 = 1;
 const OLD_WORK: &str = "print('before the upgrade')\n";
 
-/// Stores late work with a posted grade. Call this before the upgrade.
+/// Creates the assignment `lab`, with a late submission and a posted grade. Call this before the upgrade.
 pub(super) fn prepare(class: &Class) {
     let due = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(3)).strftime("%FT%TZ").to_string();
     class.assignment("lab", &["--due", &due, "--post-at-once", "true"]);
@@ -18,7 +18,8 @@ pub(super) fn prepare(class: &Class) {
     assert_score_after(class, "grade set cs101/lab ada 90", "80");
 }
 
-/// Changes the prepared assignment's rules, edits it in a course folder, and pushes to it.
+/// Tries late rules, course folders, formulas and `git push` on the assignment that `prepare` created. Call this after
+/// the upgrade.
 pub(super) fn verify(class: &Class) {
     change_late_rules(class);
     apply_course_folder(class);
@@ -40,7 +41,7 @@ fn assert_score_after(class: &Class, line: &str, score: &str) {
 }
 
 fn change_late_rules(class: &Class) {
-    // The old grade falls only with consent.
+    // A stricter late rule doesn't lower the posted grade until the instructor allows it with `--lower`.
     assert_score_after(class, "late set cs101/lab --step deduct=25,every=1d", "80");
     assert_score_after(class, "grade recalculate cs101 --lower", "65");
     let cells = &row(class)["cells"];

@@ -40,8 +40,7 @@ fn files_with(folder: &Path, word: &str) -> Vec<PathBuf> {
     found
 }
 
-/// Returns the names of the folders, such as `log`, that contain a part of `word`. Only looks in the node's data
-/// directory.
+/// Returns the top-level folders of a node's data directory, such as `log`, that contain a part of `word`.
 fn folders_with(class: &Class, node: u32, word: &str) -> BTreeSet<String> {
     let root = class.cluster.data_dir(node);
     let top = |path: PathBuf| path.strip_prefix(&root).ok()?.iter().next()?.to_str().map(str::to_owned);
@@ -58,8 +57,9 @@ fn assert_gone(folder: &Path, words: &[String]) {
 /// A student whose username, name and texts are random words.
 struct Student {
     username: String,
-    /// The words that a scan must find in the search index. Thread titles are left out, because the index holds them
-    /// only as search terms. Those terms are in the same index segments as these words.
+    /// The words that must also appear in the search index's files. Thread titles are left out, because the index
+    /// stores only their search terms, not their text. Those terms share index segments with the words listed here, so
+    /// checking these words is enough.
     searchable: Vec<String>,
     /// All of the student's random words.
     words: Vec<String>,
@@ -124,7 +124,7 @@ fn purge_removes_deleted_text_from_all_files() {
     assert_gone(&runners.path("runner"), &erased.words);
     runner.terminate();
 
-    // A restart writes everything to table and blob files.
+    // Restart the nodes, so that RocksDB writes all of its data to table and blob files.
     class.cluster.await_caught_up();
     for node in 1..=3 {
         class.cluster.terminate(node);

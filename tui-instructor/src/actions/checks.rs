@@ -6,7 +6,7 @@ use super::classroom::BY_SECTION;
 
 /// Opens the list of everybody's test results.
 pub const RESULTS: Action = Action::new("results", &["enter"], "results", "Show everybody's test results.").in_bar();
-/// Opens the rerun screen, or starts a rerun there.
+/// Opens the screen for rerunning the tests on all submissions. On that screen, starts the rerun.
 pub const RERUN: Action =
     Action::new("rerun", &["ctrl-t"], "rerun", "Test all work again. No grade changes until you apply it.").in_bar();
 
@@ -18,7 +18,7 @@ const TEST_RESULTS: Group = Group { name: "test-results", title: "Test results",
 pub const TEST_RESULTS_SCOPE: Scope =
     Scope { name: "test-results", title: "Test results", groups: &[&TEST_RESULTS, &BY_SECTION, &LIST] };
 
-/// Applies a finished rerun.
+/// Replaces the current test results and grades with those of a finished rerun.
 pub const APPLY_RERUN: Action = Action::new("apply", &["ctrl-s"], "apply", "Use the new results and grades.").in_bar();
 /// Discards a rerun that was not applied.
 pub const DISCARD_RERUN: Action = Action::new("discard", &["x"], "discard", "Discard the new results.").in_bar();
@@ -37,6 +37,6 @@ pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Similar submis
 pub const OPEN_CASE: Action =
     Action::new("case", &["a"], "add case", "Open a private thread about this pair for the staff.").in_bar();
 const PASSAGES: Group = Group { name: "passages", title: "Similar passages", actions: &[OPEN_CASE] };
-/// Key bindings for the passages of two similar submissions.
+/// Key bindings for the screen that shows the passages that two submissions have in common.
 pub const PASSAGES_SCOPE: Scope =
     Scope { name: "passages", title: "Similar passages", groups: &[&PASSAGES, &READER_MOVES] };

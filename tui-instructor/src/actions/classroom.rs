@@ -1,8 +1,8 @@
-//! Actions for sections, attendance, running exams, and work that the staff submit.
+//! Actions for sections, attendance, exams in progress, and submitting work on a student's behalf.
 
 use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
 
-/// Limits a list to the next section. After the last one, the list shows everyone again.
+/// Filters a list of students by course section. Each press selects the next section, and finally all students again.
 pub const SECTION_FILTER: Action =
     Action::new("section", &["v"], "section", "Show only the next section, or all students.").in_bar();
 pub(super) const BY_SECTION: Group = Group { name: "by-section", title: "Sections", actions: &[SECTION_FILTER] };
@@ -24,7 +24,7 @@ pub const PRESENT: Action =
 /// Marks the selected student as absent, which gives 0 points.
 pub const ABSENT: Action =
     Action::new("absent", &["x"], "absent", "Give the student 0 points, and go to the next.").in_bar();
-/// Removes the selected student's mark.
+/// Clears the selected student's attendance, so that they are neither present nor absent.
 pub const UNMARK: Action = Action::new("unmark", &["u"], "unmark", "Remove the student's mark.");
 /// Checks in a student by username.
 pub const ADD_GUEST: Action =
@@ -32,10 +32,10 @@ pub const ADD_GUEST: Action =
 /// Creates a room code, which students enter to check in.
 pub const ROOM_CODE: Action =
     Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();
-/// Switches between the list and the room code.
+/// Switches between the attendance list and a view of only the room code, for a projector.
 pub const SHOW_CODE: Action =
     Action::new("show-code", &["tab"], "code/list", "Show only the room code, for a projector, or the list.").in_bar();
-/// Ends the room code and marks the remaining students as absent.
+/// Stops accepting the room code, and marks the students who haven't checked in as absent.
 pub const REST_ABSENT: Action =
     Action::new("rest-absent", &["X"], "rest absent", "End the room code, and mark everyone else as absent.");
 const ATTENDANCE_GROUP: Group = Group {

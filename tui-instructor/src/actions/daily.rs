@@ -1,4 +1,4 @@
-//! Actions for daily work: selecting several rows, typing scores, and a student's page.
+//! Actions for an instructor's everyday tasks, such as selecting several rows, typing scores and viewing a student.
 
 use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
 
@@ -7,7 +7,7 @@ use super::{EXPLAIN_GRADE, OVERRIDE};
 /// Selects or unselects a row, for an action on several rows.
 pub const SELECT_ROW: Action =
     Action::new("select", &["space"], "select", "Select the row, or unselect it. Esc unselects all rows.").in_bar();
-/// Copies the selected assignment, once or weekly.
+/// Makes one copy of the selected assignment, or a series of weekly copies.
 pub const DUPLICATE: Action =
     Action::new("duplicate", &["d"], "duplicate", "Duplicate the assignment, or repeat it weekly.").in_bar();
 /// Moves the dates of the selected assignments.

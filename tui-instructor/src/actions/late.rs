@@ -8,7 +8,7 @@ use super::{DELETE, EDIT, PENDING_ONLY};
 /// Opens the course's late rules.
 pub const LATE_RULES: Action =
     Action::new("late-rules", &["L"], "late rules", "Show what late work costs in each group and assignment.");
-/// Edits the allowances that every student has, and the days off.
+/// Edits the course's allowances (such as late days per student), and its weekend days and holidays.
 pub const LATE_SETTINGS: Action =
     Action::new("late-settings", &["S"], "allowances", "Change the course's allowances, weekend and holidays.")
         .in_bar();

@@ -73,7 +73,7 @@ pub struct LateRuleArgs {
 }
 
 impl LateRuleArgs {
-    /// Returns the options that were given, by their names in `lectern_grading::late_text`.
+    /// Returns the options that the user gave, as the name/value pairs that `late_text::set_option` accepts.
     pub fn options(self) -> Vec<(&'static str, String)> {
         let steps = (self.no_deduction || !self.step.is_empty()).then(|| self.step.join(";"));
         let all = [

@@ -1,4 +1,4 @@
-//! Runs `assignment activity`, which shows the submissions per day and the most failed tests.
+//! Runs `assignment activity`, which shows the number of submissions per day and the tests that fail most often.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-/// If the server is too old to know the call, returns an error that says so. The original error would claim that the
+/// Replaces an "unknown RPC" error with one that says the server is too old. The original error would claim that the
 /// server is unreachable. Other errors are returned unchanged.
 pub(super) fn explain_old_server(error: Error) -> Error {
     if !error.is_unknown_call() {

@@ -1,4 +1,4 @@
-//! The `attendance` subcommands, which give points for being in the room.
+//! The `attendance` subcommands, which give students points for attending a class.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::attendance::{format_code, note, state, summary};

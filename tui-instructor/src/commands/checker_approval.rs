@@ -12,10 +12,10 @@ use serde_json::{Value, json};
 
 use super::checker;
 
-/// The number of other files that a review names.
+/// The maximum number of files that `checker review` lists by name, besides those whose content it prints.
 const MAX_LISTED: usize = 30;
 
-/// Lists the tests that wait for approval, and the trusted courses.
+/// Lists the tests that await an administrator's approval, and the trusted courses, whose tests need no approval.
 pub async fn list(session: &Session) -> Result<()> {
     let found = session.call(v1::ListApprovalsRequest {}).await?;
     let name = |it: &v1::Checker| format!("{}/{}", it.course_slug, it.assignment_slug);
@@ -46,8 +46,8 @@ async fn current(target: &AssignmentRef, session: &Session) -> Result<v1::Checke
     checker::get(target, session).await?.checker.ok_or_else(|| Error::usage(format!("{target} has no tests")))
 }
 
-/// Shows the image and the files that would get network access if the tests were approved. If `save` is given, also
-/// saves the files in that folder.
+/// Runs `checker review`. Shows the container image and the test files, which get network access once they are
+/// approved. If `save` is given, also saves the files in that folder.
 pub async fn review(target: &AssignmentRef, save: Option<&Path>, session: &Session) -> Result<()> {
     let checker = current(target, session).await?;
     let settings = checker.settings.clone().unwrap_or_default();
@@ -114,7 +114,7 @@ pub async fn approve(target: &AssignmentRef, version: u32, reason: String, sessi
     session.call(checker::request(target, Some(settings), version, reason)).await.map(drop)
 }
 
-/// Trusts a course's instructors, or ends the trust.
+/// Sets whether a course is trusted. All tests of a trusted course are approved automatically.
 pub async fn trust(course: String, trusted: bool, reason: String, session: &Session) -> Result<()> {
     session.call(v1::TrustCheckersRequest { course: course.clone(), trusted, reason }).await?;
     session.show(json!({"course": course, "trusted": trusted}), || {

@@ -1,4 +1,5 @@
-//! Shows a checker's image, approval and trial run.
+//! Shows a checker's container image, its approval status, and the result of its trial run, in which a runner tries out
+//! newly uploaded tests.
 
 use std::time::{Duration, Instant};
 
@@ -8,7 +9,7 @@ use lectern_cli::{Result, Session, json, text};
 use lectern_proto::v1::{self, CheckState};
 use serde_json::{Value, json};
 
-/// How long to wait for a runner to take the trial. Runners ask for work every second, unless they are busy.
+/// How long to wait for a runner to start the trial run of new tests. Idle runners ask for work every second.
 const START_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long to wait for the result of a trial run that has started. Preparing the tests can take much longer than this,
 /// in which case the command stops waiting.
@@ -35,7 +36,7 @@ pub async fn wait(target: &AssignmentRef, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns the lines that describe the image, the approval and the trial's findings.
+/// Describes a checker's container image, its approval status, and any problems that its trial run found.
 pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<String> {
     let settings = checker.settings.clone().unwrap_or_default();
     let mut lines = Vec::new();

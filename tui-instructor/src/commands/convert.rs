@@ -13,9 +13,9 @@ use serde_json::json;
 use super::{dates, time_zone};
 use crate::cli::ConvertCourseArgs;
 
-/// The file in the course folder that lists all notes.
+/// The report file in the new course folder. It lists everything that the conversion left out or changed.
 const REPORT: &str = "CONVERSION.md";
-/// The number of lines that the terminal shows for each kind of note.
+/// The maximum number of lines printed under each of the headings "Left out" and "Changed".
 const MAX_LINES: usize = 12;
 
 pub fn run(args: &ConvertCourseArgs, session: &Session) -> Result<()> {
@@ -72,7 +72,7 @@ pub fn run(args: &ConvertCourseArgs, session: &Session) -> Result<()> {
     session.show(value, || summary(&course, &notes, dir, is_zone_guessed))
 }
 
-/// Fails unless `dir` is missing or empty, apart from a git repository. Returns true if it exists.
+/// Fails if `dir` contains anything other than `.git`. Otherwise, returns whether `dir` exists.
 fn require_empty(dir: &Path) -> Result<bool> {
     match fs::read_dir(dir) {
         Ok(mut entries) => {
@@ -101,7 +101,8 @@ fn counts(course: &Course) -> [(usize, &'static str, &'static str); 8] {
     ]
 }
 
-/// Groups the notes of one kind by their message, in order of appearance.
+/// Groups the conversion notes by message, in order of appearance. `is_left_out` selects either the notes about omitted
+/// content or those about changed content.
 fn by_message(notes: &[Note], is_left_out: bool) -> Vec<(&str, Vec<&str>)> {
     let (mut groups, mut positions) = (Vec::<(&str, Vec<&str>)>::new(), std::collections::HashMap::new());
     for note in notes.iter().filter(|note| note.is_left_out == is_left_out) {
@@ -172,7 +173,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn report_lists_every_note() {
+    fn conversion_report_is_complete_while_summary_is_truncated() {
         let note = |index: usize| Note {
             is_left_out: true,
             subject: format!("page-{index}"),
@@ -186,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_folder_with_files() {
+    fn non_empty_output_folder_is_refused() {
         let dir = tempfile::tempdir().unwrap();
         assert!(!require_empty(&dir.path().join("new")).unwrap());
         fs::create_dir(dir.path().join(".git")).unwrap();

@@ -1,6 +1,7 @@
 //! Imports and exports one assignment's scores by rubric criterion or quiz question.
 //!
-//! An import sets the scores as a grader would, one student at a time. `grade undo` therefore doesn't cover it.
+//! An import sets the scores one student at a time, as a grader would. It isn't a bulk change, so `grade undo` can't
+//! revert it.
 
 use std::collections::BTreeMap;
 
@@ -17,25 +18,25 @@ use super::submission::summaries;
 
 /// The header suffix that marks a column as read-only. An import ignores such columns.
 const READ_ONLY: &str = " (read only)";
-/// The prefix of the criterion key for a written quiz answer. It is followed by the question's number in the question
-/// bank.
+/// A quiz question with a written answer is scored like a rubric criterion. Its key is this prefix followed by its
+/// number in the question bank, such as `item-7`.
 const QUESTION_KEY: &str = "item-";
-/// The maximum length of a question's text in a header.
+/// The maximum number of characters of a quiz question to show in its column header.
 const TITLE_CHARS: usize = 40;
 
-/// The planned changes to scores by criterion.
+/// The changes that importing a file would make to the scores for individual criteria.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct CriteriaImport {
     /// One request for each student whose scores change.
     pub requests: Vec<v1::SetMarksRequest>,
     /// One row for each score that changes.
     pub changes: Vec<v1::GradeChange>,
-    /// The number of scores that the file leaves as they are.
+    /// The number of scores in the imported file that equal the current ones.
     pub unchanged: u32,
 }
 
 impl CriteriaImport {
-    /// Adds these changes to the result of a bulk change, so that both are shown together.
+    /// Adds these criterion changes to the server's response to a bulk grade change, so that the user sees one list.
     pub fn add_to(&self, response: &mut v1::ChangeGradesResponse) {
         response.changes.extend(self.changes.iter().cloned());
         response.changed += u32::try_from(self.changes.len()).unwrap_or(u32::MAX);
@@ -48,7 +49,7 @@ impl CriteriaImport {
 struct ScoreTable {
     /// Each criterion, and whether a grader can score it.
     columns: Vec<(Criterion, bool)>,
-    /// Each student, and their scores by key.
+    /// Each student, with their scores by criterion key.
     rows: Vec<(v1::SubmissionSummary, BTreeMap<String, i64>)>,
 }
 
@@ -72,11 +73,11 @@ async fn rubric(name: &AssignmentRef, session: &Session) -> Result<Vec<Criterion
     Ok(criteria.into_iter().map(|it| Criterion { key: it.key, title: it.title, possible: it.points }).collect())
 }
 
-/// Returns the rubric scores of the attempt that counts.
+/// Fetches a student's rubric scores, for the attempt that counts towards their grade.
 async fn marking(course: &str, assignment: &str, user: &str, session: &Session) -> Result<v1::Marking> {
     let request =
         v1::GetMarkingRequest { course: course.into(), assignment: assignment.into(), user: user.into(), attempt: 0 };
-    // There is no marking if the student has no written answers in a quiz.
+    // The server returns no `marking` for a quiz attempt that has no written answers to grade.
     let no_answers = v1::Marking { of_answers: true, ..v1::Marking::default() };
     Ok(session.call(request).await?.marking.unwrap_or(no_answers))
 }
@@ -85,7 +86,8 @@ fn points_of(marking: &v1::Marking, key: &str) -> Option<i64> {
     marking.marks.iter().find(|mark| mark.criterion == key && !mark.cleared).map(|mark| mark.points)
 }
 
-/// Compares a file's scores with the current ones. Adds notes about the file `file_name` to `notes`.
+/// Plans an import by comparing the scores read from a file with those on the server. Appends warnings to `notes`,
+/// labelled with `file_name`.
 pub async fn plan(
     (course, assignment): (&str, &str),
     students: Vec<CriterionScores>,
@@ -121,7 +123,8 @@ pub async fn plan(
     Ok(import)
 }
 
-/// Adds one student's changes to `import`. Returns remarks, each with a flag that is true if a score is left out.
+/// Adds one student's changed scores to `import`. Returns `(message, left_out)` warnings, where `left_out` means that a
+/// score won't be imported.
 fn plan_student(
     (course, assignment): (&str, &str),
     student: &CriterionScores,
@@ -182,8 +185,8 @@ fn plan_student(
     remarks
 }
 
-/// Sets the planned scores. Skips students whose scores changed since the plan was made, and then fails with a list
-/// of them.
+/// Sends the scores in `import` to the server. Students whose scores have changed since `plan` ran are skipped, and
+/// listed in the error that is returned at the end.
 pub async fn apply(import: &CriteriaImport, reason: &str, session: &Session) -> Result<()> {
     let mut rows = Vec::new();
     for request in &import.requests {
@@ -192,7 +195,7 @@ pub async fn apply(import: &CriteriaImport, reason: &str, session: &Session) -> 
             Err(error) if error.is_permanent_refusal() => error,
             Err(error) => return Err(error.with_advice("import again to continue: what was imported is kept")),
         };
-        // A team is scored together, so an earlier row may have set these scores already.
+        // The refusal may be harmless: team members share their scores, so a teammate's row may have set them already.
         let current = marking(&request.course, &request.assignment, &request.user, session).await?;
         if request.marks.iter().any(|mark| points_of(&current, &mark.criterion) != mark.points) {
             let is_own =
@@ -298,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn export_can_be_imported() {
+    fn exported_scores_can_be_imported_again() {
         let submitter = Some(v1::PersonRef { username: "ada".into(), ..v1::PersonRef::default() });
         let grade = Some(v1::Grade { entered_score: 9 * POINT, ..v1::Grade::default() });
         let summary = v1::SubmissionSummary { submitter, grade, ..v1::SubmissionSummary::default() };
@@ -314,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn plan_keeps_comments_and_skips_equal_scores() {
+    fn importing_keeps_comments_and_skips_unchanged_scores() {
         let mark = |key: &str| v1::CriterionMark {
             criterion: key.into(),
             points: POINT,

@@ -1,4 +1,5 @@
-//! Duplicates an assignment, once or weekly. Copies its files, rubric, quiz, tests and section dates.
+//! Makes one copy of an assignment, or a series of weekly copies. Each copy includes the assignment's files, rubric,
+//! quiz, tests and per-section dates.
 
 use std::ops::Range;
 
@@ -16,7 +17,7 @@ use super::dates;
 /// The maximum number of copies: one for each week of a year.
 const MAX_COPIES: u32 = 52;
 
-/// The copies to make of an assignment. Each copy after the first has the next number, and is due a week later.
+/// The copies to make of an assignment. They are numbered in sequence (`lab2`, `lab3`, …) and due a week apart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Copies {
     /// The assignment to copy.
@@ -52,7 +53,7 @@ impl Copies {
         }
     }
 
-    /// Returns the settings of the copy with this index.
+    /// Returns the assignment settings for copy number `index`, counting from 0.
     fn settings(&self, source: &v1::AssignmentSettings, index: u32, zone: &TimeZone) -> v1::AssignmentSettings {
         let moved = |date: Option<i64>| self.move_date(date?, source, index, zone);
         v1::AssignmentSettings {
@@ -97,7 +98,8 @@ fn numbers(text: &str) -> Vec<Range<usize>> {
     ranges
 }
 
-/// Adds `steps` to the number at `range`, keeping its leading zeros. A text without a number counts as number 1.
+/// Adds `steps` to the number at `range` in `text`, keeping leading zeros: one step turns `lab01` into `lab02`. If
+/// there is no number, appends one: `essay` becomes `essay-2`.
 fn raise(text: &str, range: Option<Range<usize>>, steps: u32, separator: char) -> String {
     match range.and_then(|range| Some((text[range.clone()].parse::<u32>().ok()?, range))) {
         _ if steps == 0 => text.to_owned(),
@@ -147,7 +149,7 @@ pub(super) async fn run(source: &AssignmentRef, choices: Choices, session: &Sess
     session.show(value, || describe(&created, copies.published))
 }
 
-/// Names the new copies, and says if students can't see them yet.
+/// Returns a message that lists the new copies, and mentions if they are unpublished.
 pub fn describe(created: &[v1::Assignment], published: bool) -> String {
     let names = match created {
         [first, _, .., last] if created.len() > 3 => format!("{} to {}", first.slug, last.slug),
@@ -186,7 +188,7 @@ pub async fn create(copies: &Copies, session: &Session) -> Result<Vec<v1::Assign
     Ok(created)
 }
 
-/// Creates the copy with this index, with its section dates.
+/// Creates copy number `index` of the assignment, including any dates that were set for individual sections.
 async fn create_copy(
     template: &Template,
     copy: &AssignmentRef,
@@ -230,7 +232,7 @@ fn with_progress(mut error: Error, slug: &str, finished: usize) -> Error {
     error
 }
 
-/// Everything that a copy takes from its source.
+/// The settings and content of the source assignment, which are read once and used for every copy.
 struct Template {
     settings: v1::AssignmentSettings,
     attachments: Vec<LocalFile>,
@@ -283,7 +285,7 @@ impl Template {
         }
         if let Some(checker) = &self.checker {
             let upload_id = upload(&copy.course, &self.test_files, session).await?;
-            // Only an administrator can approve a setup script.
+            // Don't copy the approval of the tests' setup script, because only an administrator may give it.
             let settings = v1::CheckerSettings {
                 upload_id,
                 setup_approved: false,
@@ -306,7 +308,7 @@ impl Template {
     }
 }
 
-/// Downloads files into `scratch`. `prefix` keeps them apart from the files of other calls.
+/// Downloads files into `scratch`. Their local names start with `prefix`, so that several calls can share the folder.
 async fn download(files: &[v1::FileRef], prefix: &str, scratch: &Scratch, session: &Session) -> Result<Vec<LocalFile>> {
     let mut local = Vec::new();
     for file in files {
@@ -333,7 +335,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn increments_numbers_in_names() {
+    fn numbers_in_slugs_and_titles_are_incremented() {
         assert_eq!(
             ["hw9", "lab01", "w2-q1", "essay"].map(|slug| next_slug(slug, 1)),
             ["hw10", "lab02", "w2-q2", "essay-2"]
@@ -345,7 +347,7 @@ mod tests {
         assert_eq!(next_slug("essay", 0), "essay");
     }
 
-    /// The clocks in Berlin go back on 25 October 2026.
+    /// The copies span the end of daylight saving time, which is on 25 October 2026 in Berlin.
     #[test]
     fn weekly_copies_keep_time_of_day() {
         let zone = TimeZone::get("Europe/Berlin").unwrap();

@@ -1,4 +1,4 @@
-//! Runs `gradebook export --like`, which fills Lectern's scores into an export of Canvas or Moodle.
+//! Runs `gradebook export --like`, which writes Lectern's scores into a gradebook file exported from Canvas or Moodle.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -18,7 +18,7 @@ use crate::end_of_term;
 
 const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
-/// A filled-in export that is ready to be saved.
+/// A Canvas or Moodle gradebook file with Lectern's scores filled in, ready to be saved.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FilledExport {
     /// The file's contents.
@@ -55,8 +55,8 @@ pub async fn run(
     })
 }
 
-/// Reads the exported gradebook at `like`, and fills in Lectern's scores. The name of `path` selects the output format.
-/// `scope` holds the short names of the course and the assignment; an empty assignment means all.
+/// Reads the Canvas or Moodle gradebook file `like`, and fills in Lectern's scores. The extension of `path` selects the
+/// output format. `scope` is `(course, assignment)`, by short name; an empty assignment means all assignments.
 pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Session) -> Result<FilledExport> {
     let file = registrar::read_file(like)?;
     end_of_term::wait_for_recalculation(scope.0, session, || {}).await?;
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn escapes_only_text_from_workbooks() {
+    fn formulas_are_escaped_only_if_input_was_a_workbook() {
         let rows = vec![["=Ada", "-", "-1.5"].map(str::to_owned).to_vec()];
         let encode = |delimiter| encode_csv(&Filled { rows: rows.clone(), delimiter, ..Filled::default() }, false);
         assert_eq!(encode(None), b"'=Ada,-,-1.5\n");

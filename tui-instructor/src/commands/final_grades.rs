@@ -12,7 +12,7 @@ use super::{gradebook, policy};
 use crate::end_of_term::{self, Report, Student};
 use crate::rule_change::require_new_server;
 
-/// Shows each student's final grade, and the unfinished work.
+/// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
 pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
     let mut report = end_of_term::fetch(&course.to_string(), session).await?;
     report.students = section.filter(&course.to_string(), std::mem::take(&mut report.students), session).await?;
@@ -47,7 +47,7 @@ fn student_json(student: &Student) -> Value {
     })
 }
 
-/// Returns the warnings, one on each line, and the command that posts the hidden grades.
+/// Formats the end-of-term warnings, one per line. If some grades are unposted, adds the command that posts them.
 fn describe_warnings(report: &Report, course: &CourseArg) -> Option<String> {
     let summary = report.summary("\n")?;
     Some(match report.hidden {
@@ -66,7 +66,7 @@ pub async fn wait(course: &CourseArg, session: &Session) -> Result<()> {
     end_of_term::wait_for_recalculation(&course.to_string(), session, on_wait).await
 }
 
-/// Warns of unfinished work on standard error.
+/// Warns on standard error if the course's grades aren't final yet, for example because some are unposted.
 pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
     let report = end_of_term::fetch(&course.to_string(), session).await?;
     if let Some(warnings) = describe_warnings(&report, course) {
@@ -81,7 +81,8 @@ pub async fn post_all(course: &str, session: &Session) -> Result<()> {
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
 }
 
-/// Parses a final grade into a request that names no student yet. See `grade final --help` for the syntax.
+/// Parses a final grade, such as `87.5` or `I`, into a request. The caller must fill in the student. See
+/// `grade final --help` for the syntax.
 pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFinalGradeRequest, String> {
     let (typed, request) = (typed.trim(), v1::SetFinalGradeRequest::default());
     Ok(match typed {
@@ -94,7 +95,8 @@ pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFi
     })
 }
 
-/// Sets or removes a student's final grade. The change is based on the current revision in the gradebook.
+/// Sets or removes a student's final grade. Reads the gradebook first, because the request must include the grade's
+/// current revision.
 pub async fn set(course: &CourseArg, request: v1::SetFinalGradeRequest, session: &Session) -> Result<()> {
     if !request.label.is_empty() || !request.levels.is_empty() {
         require_new_server("a final grade other than a percentage", session).await?;
@@ -124,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parses_final_grades() {
+    fn final_grade_parses_as_percentage_label_or_scheme() {
         let parse = |typed, is_label| parse_grade(typed, is_label).map(|it| (it.percent, it.label, it.levels.len()));
         assert_eq!(parse("87.5 %", false), Ok((Some(8_750), String::new(), 0)));
         assert_eq!(parse("I", false), Ok((None, "I".into(), 0)));

@@ -1,4 +1,5 @@
-//! The `column`, `result` and `admission` subcommands. The formula screen shares the functions that edit a policy.
+//! The `column`, `result` and `admission` subcommands. The functions that edit a grading policy are also used by the
+//! formula screen.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::course_grade::{self, one_line};
@@ -104,7 +105,7 @@ async fn get(course: &CourseArg, session: &Session) -> Result<v1::GradingPolicy>
     Ok(session.call(v1::GetGradingPolicyRequest { course: course.to_string() }).await?.policy.unwrap_or_default())
 }
 
-/// Applies `edit` to the course's policy, saves it, and shows the result with `show`.
+/// Applies `edit` to the course's grading policy, saves the policy, and prints it with `show`.
 async fn update(
     change: FormulaChangeArgs,
     edit: impl FnOnce(&mut v1::GradingPolicy) -> Result<()>,
@@ -137,7 +138,7 @@ pub fn set_column(policy: &mut v1::GradingPolicy, name: &str, formula: String) {
     }
 }
 
-/// Renames a column wherever the policy uses it.
+/// Renames a calculated column, and updates all references to it in the grading policy.
 pub fn rename_column(policy: &mut v1::GradingPolicy, old: &str, new: &str) {
     for column in &mut policy.columns {
         column.formula = formula::rename(&column.formula, old, new);
@@ -153,13 +154,14 @@ pub fn rename_column(policy: &mut v1::GradingPolicy, old: &str, new: &str) {
     }
 }
 
-/// Makes every passing grade require `percent` in an assignment or group.
+/// Adds a condition to every passing grade: the student must score at least `percent` in the assignment or group
+/// `part`.
 pub fn add_hurdle(policy: &mut v1::GradingPolicy, part: &str, percent: &str, otherwise: Option<&str>) {
     let failed = otherwise.or(policy.levels.last().map(|level| &*level.name)).unwrap_or("fail");
     policy.results = templates::hurdle(&policy.results, !policy.levels.is_empty(), part, percent, failed);
 }
 
-/// Parses a result table with one row a line.
+/// Parses a result table, which decides the course grade. Each line is one row, such as `pass: total >= 50`.
 pub fn parse_rows(text: &str) -> Vec<v1::ResultRow> {
     text.lines().filter(|line| !line.trim().is_empty()).map(results::parse_row).collect()
 }
@@ -169,7 +171,7 @@ pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> 
     policy.columns.iter().map(|column| format!("{} = {}", text::clean(&column.name), one_line(&column.formula)))
 }
 
-/// Formats each row of the result table as `result set` takes it.
+/// Formats each row of the result table in the syntax that the `result set` subcommand accepts.
 pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
     policy.results.iter().map(|row| text::clean(&results::format_row(row)))
 }
@@ -193,7 +195,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rename_updates_all_uses() {
+    fn renaming_column_updates_all_references() {
         let mut policy = v1::GradingPolicy { results: parse_rows("{mark,1}: mark >= 4\n\nfail"), ..Default::default() };
         set_column(&mut policy, "mark", "exam / 10".into());
         set_column(&mut policy, "score", "10 * mark".into());

@@ -1,4 +1,5 @@
-//! The `late` and `allowance` subcommands, which manage late rules and the counters that pay for late work and retakes.
+//! The `late` and `allowance` subcommands. An allowance is a budget, such as three late days, that each student can
+//! spend on late work or retakes.
 
 use std::collections::BTreeSet;
 
@@ -126,7 +127,7 @@ pub async fn allowance(command: AllowanceCommand, session: &Session) -> Result<(
     }
 }
 
-/// Says what a student has left after units were added.
+/// Returns the confirmation for `allowance give`, which lists the student's remaining allowances.
 pub fn given_message(student: &v1::StudentAllowances) -> String {
     let name = student.student.as_ref().map_or_else(String::new, |student| text::clean(&student.username));
     match &*student.allowances {
@@ -149,7 +150,7 @@ fn change_days_off(
     })
 }
 
-/// Saves a change after showing its effect. Returns false after a dry run, or if the user cancels.
+/// Previews how a change affects grades, and then saves it. Returns false after a dry run, or if the user cancels.
 async fn save(change: Change, consent: ConsentArgs, session: &Session) -> Result<bool> {
     crate::rule_change::require_new_server("a late rule or an allowance", session).await?;
     match change {

@@ -1,4 +1,5 @@
-//! Runs `account links`, `account link`, `account unlink` and `account sign-out`.
+//! Runs `account links`, `account link`, `account unlink` and `account sign-out`. A link connects a Lectern account to
+//! an identity at a single sign-on provider.
 
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, input, json, pages, text};
@@ -8,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{LinkArgs, UnlinkArgs};
 
-/// Prints all links.
+/// Lists all links between accounts and single sign-on identities.
 pub async fn list(session: &Session) -> Result<()> {
     let links = pages::all(session, |page_token| v1::ListLinksRequest { page_token, ..Default::default() }).await?;
     session.show(json::list("links", links.iter().map(to_json).collect()), || {
@@ -25,7 +26,7 @@ pub async fn list(session: &Session) -> Result<()> {
     })
 }
 
-/// Links one account, or relinks all accounts of a provider.
+/// Links an account to a single sign-on identity. If no account is given, relinks all accounts of the provider.
 pub async fn link(args: LinkArgs, session: &Session) -> Result<()> {
     let (provider, reason) = (args.provider.unwrap_or_default(), args.reason.reason);
     let Some(user) = args.user else {
@@ -60,7 +61,7 @@ async fn link_provider(request: v1::LinkProviderRequest, yes: bool, session: &Se
     })
 }
 
-/// Unlinks one account, or all accounts of a provider.
+/// Removes an account's single sign-on link. If no account is given, unlinks all accounts of the provider.
 pub async fn unlink(args: UnlinkArgs, session: &Session) -> Result<()> {
     let (provider, reason) = (args.provider.unwrap_or_default(), args.reason.reason);
     let Some(user) = args.user else {
@@ -106,7 +107,8 @@ async fn unlink_provider(request: v1::UnlinkProviderRequest, yes: bool, session:
     })
 }
 
-/// Signs out `user`. If `user` is `None`, signs out all accounts whose link is in the `old` state.
+/// Signs out `user`. If `user` is `None`, signs out all accounts with an `old` single sign-on link: one that release
+/// 0.2.0 made for an account that had a password.
 pub async fn sign_out(user: Option<String>, reason: String, yes: bool, session: &Session) -> Result<()> {
     let old_links = user.is_none();
     let question =
@@ -152,7 +154,7 @@ fn count(accounts: u32) -> String {
     text::count(accounts, "account", "accounts")
 }
 
-/// Converts a link to JSON.
+/// Converts a single sign-on link to JSON.
 pub fn to_json(link: &v1::AccountLink) -> Value {
     json!({
         "person": json::person(link.person.as_ref()), "provider": link.provider, "subject": link.subject,
@@ -160,12 +162,12 @@ pub fn to_json(link: &v1::AccountLink) -> Value {
     })
 }
 
-/// Describes a link in one line, for `account show`.
+/// Describes a single sign-on link in one line, for `account show`.
 pub fn describe(link: &v1::AccountLink) -> String {
     format!("Link to {}: {}", person_at_provider(link), state(link))
 }
 
-/// Returns the message that confirms a new link.
+/// Returns the message shown after an account is linked to a single sign-on identity.
 pub fn linked_message(link: &v1::AccountLink) -> String {
     format!("Linked {} to {}. Their next sign-in completes the link.", account(link), person_at_provider(link))
 }
@@ -175,8 +177,8 @@ pub fn account(link: &v1::AccountLink) -> &str {
     link.person.as_ref().map_or("", |person| &person.username)
 }
 
-/// Returns the linked person's username at the provider. If there is none, returns the provider's id for the person
-/// (the subject).
+/// Returns the person's username at the single sign-on provider. Falls back to the provider's id for the person (the
+/// subject).
 pub fn name_at_provider(link: &v1::AccountLink) -> String {
     let known = [&link.username, &link.subject].into_iter().find(|name| !name.is_empty());
     known.map_or_else(|| "its owner".into(), |name| text::clean(name))
@@ -186,7 +188,7 @@ fn person_at_provider(link: &v1::AccountLink) -> String {
     format!("{} at {}", name_at_provider(link), text::clean(&link.provider))
 }
 
-/// Returns the state's name, such as `pending`.
+/// Returns the state of a single sign-on link as text, such as `pending`.
 pub fn state(link: &v1::AccountLink) -> String {
     json::enum_name(link.state().as_str_name(), "LINK_STATE")
 }

@@ -49,11 +49,12 @@ fn list_request(quiz: &AssignmentRef, section: &str, page_token: String) -> v1::
     v1::ListExamineesRequest { course, assignment, section: section.into(), page_size: 500, page_token }
 }
 
-/// Tells the instructor that extra time doesn't help attempts that have ended.
+/// Prints a note if extra time was given to students whose quiz attempts have already ended. The time has no effect on
+/// those attempts, so the note suggests `quiz reopen`.
 pub async fn note_ended_attempts(quiz: &AssignmentRef, whom: &ExtensionTargetArgs, session: &Session) {
     let section = whom.section.as_deref().unwrap_or_default();
-    // Ignore errors. An older server can't list examinees, but it can't reopen attempts either, so the note wouldn't
-    // help.
+    // Ignore errors. This call fails on an older server, which doesn't support `quiz reopen` either, so there is
+    // nothing to suggest.
     let Ok(examinees) = pages::all(session, |page_token| list_request(quiz, section, page_token)).await else { return };
     let is_meant = |student: &&v1::PersonRef| {
         whom.student.as_ref().is_none_or(|name| student.user_id == *name || student.username.eq_ignore_ascii_case(name))
@@ -77,7 +78,7 @@ pub fn has_ended(examinee: &v1::Examinee) -> bool {
     matches!(examinee.state(), ExamineeState::Submitted | ExamineeState::TimedOut)
 }
 
-/// Returns a student's state in words.
+/// Returns a label for a student's progress in a quiz, such as `not started`.
 pub fn state(examinee: &v1::Examinee) -> &'static str {
     match examinee.state() {
         ExamineeState::InProgress if examinee.reopened => "reopened",
@@ -89,7 +90,7 @@ pub fn state(examinee: &v1::Examinee) -> &'static str {
     }
 }
 
-/// Returns the milliseconds that an attempt in progress has left, if it has an end.
+/// Returns the milliseconds left in a quiz attempt, or `None` if it isn't in progress or has no end time.
 pub fn left_ms(examinee: &v1::Examinee, now_ms: i64) -> Option<i64> {
     examinee.ends_at_ms.filter(|_| examinee.state() == ExamineeState::InProgress).map(|end| (end - now_ms).max(0))
 }
@@ -121,7 +122,7 @@ pub fn added(examinee: &v1::Examinee) -> String {
     }
 }
 
-/// Counts the students, such as `12 under way, 3 finished, 2 not started`.
+/// Summarizes the students' progress in a quiz, such as `12 under way, 3 finished, 2 not started`.
 pub fn summary<'a>(examinees: impl Iterator<Item = &'a v1::Examinee>) -> String {
     let (mut running, mut ended, mut waiting) = (0, 0, 0);
     for examinee in examinees {
@@ -132,7 +133,7 @@ pub fn summary<'a>(examinees: impl Iterator<Item = &'a v1::Examinee>) -> String 
     format!("{running} under way, {ended} finished, {waiting} not started")
 }
 
-/// Reports the reopened attempts, and warns if students could see their results.
+/// Returns the confirmation for `quiz reopen`. It warns if students may already have seen their results.
 pub fn describe_reopening(examinees: &[v1::Examinee]) -> String {
     let reopened = format!("Reopened {}. The time is running.", text::count(examinees.len(), "attempt", "attempts"));
     match examinees.iter().filter(|it| it.sees_results).count() {

@@ -15,8 +15,8 @@ use super::final_grades;
 use crate::cli::{ConsentArgs, ImportArgs};
 use crate::rule_change::{self, Answer, Consent, Impact, Plan, Question, RuleWrite, User};
 
-/// Previews a write, asks for confirmation if needed, and sends the write. Returns `None` after a dry run or if the
-/// user cancels. In both cases, the outcome has already been printed.
+/// Previews how a rule change affects grades, asks for confirmation if needed, and sends the request. Returns `None`
+/// after a dry run or if the user cancels. In both cases, the outcome has already been printed.
 pub async fn apply<Q: Call + RuleWrite>(
     request: Q,
     args: ConsentArgs,
@@ -89,8 +89,8 @@ fn user(args: ConsentArgs, session: &Session) -> User<'static> {
     if is_terminal && !(args.yes || args.lower || args.dry_run) { User::Terminal } else { User::Absent }
 }
 
-/// Previews the writes, asks for confirmation if needed, and returns the plan for sending them. After a dry run, or if
-/// the user cancels, prints the outcome and returns `None`.
+/// Previews how `writes` affect grades, asks for confirmation if needed, and returns the plan for sending them. After a
+/// dry run, or if the user cancels, prints the outcome and returns `None`.
 async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &Session) -> Result<Option<Plan>> {
     if session.is_json() && !args.dry_run && !scale {
         // Skip the preview, since JSON output wouldn't show it.
@@ -131,7 +131,7 @@ async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &S
     }
 }
 
-/// Returns the notes about a change that has been made.
+/// Returns the notes to print after a rule change: its effect on grades, and any follow-up commands.
 fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
     let (Some(impact), Some(first)) = (&plan.impact, writes.first()) else { return Vec::new() };
     let course = rule_change::course(first);
@@ -184,7 +184,8 @@ pub async fn offer_regrade(
     Ok(false)
 }
 
-/// Applies the current rules to frozen grades, and waits until the server has done so.
+/// Runs `grade recalculate`, and waits for the server to finish. This applies the current rules to frozen grades, which
+/// are posted grades that an earlier rule change wasn't allowed to lower.
 pub async fn recalculate(
     scope: ScopeArg,
     users: Vec<String>,

@@ -41,7 +41,7 @@ pub async fn run(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
     Ok(())
 }
 
-/// Describes the new attempt, and says if another one counts.
+/// Returns the confirmation for `submission add`. It mentions if a different attempt still counts towards the grade.
 pub fn describe(done: &v1::SubmitForStudentResponse) -> String {
     let name = done.student.as_ref().map(|student| text::clean(&student.name)).unwrap_or_default();
     let (at, timeliness) = (text::time(done.submitted_at_ms), if done.late { "late" } else { "on time" });

@@ -8,15 +8,15 @@ use serde_json::{Value, json};
 
 use super::section_of;
 
-/// The audit trail's reason for excusing work that was due before a student joined.
+/// The reason recorded in the audit trail when a student is excused from work that was due before they joined.
 pub const LATE_JOINER_REASON: &str = "joined after it was due";
 
-/// A student's standing in a course.
+/// One student's enrolment, grades, allowances and discussion threads in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StudentReport {
     /// The student's enrolment.
     pub enrollment: v1::Enrollment,
-    /// The course grade, including hidden scores.
+    /// The course grade, including scores that aren't posted yet.
     pub total: v1::CourseTotal,
     /// The published assignments, in the order of the student's due dates.
     pub work: Vec<StudentWork>,
@@ -38,7 +38,8 @@ pub struct StudentWork {
 }
 
 impl StudentReport {
-    /// Builds the report from the server's answer, without allowances and threads.
+    /// Builds a report from a `GetStudent` response. Leaves `allowances` and `threads` empty, since they need separate
+    /// calls.
     pub fn new(response: v1::GetStudentResponse) -> Self {
         let mut book = response.gradebook.unwrap_or_default();
         let row = book.rows.pop().unwrap_or_default();
@@ -50,7 +51,8 @@ impl StudentReport {
         Self { enrollment, total: row.total.unwrap_or_default(), work, ..Self::default() }
     }
 
-    /// Returns short facts about the student: ids and section first, then grade, allowances and extra time.
+    /// Returns two lists of short phrases about the student. The first has their username, id, section and email
+    /// address. The second has their grade, allowances and extra quiz time.
     pub fn facts(&self) -> [Vec<String>; 2] {
         let member = &self.enrollment;
         let username = member.person.clone().unwrap_or_default().username;
@@ -78,7 +80,7 @@ impl StudentReport {
 }
 
 impl StudentWork {
-    /// Returns the state of the work in a word or two.
+    /// Returns a short status label, such as `missing` or `to grade`.
     pub fn status(&self) -> &'static str {
         match &self.cell {
             cell if cell.not_assigned => "not assigned",
@@ -99,7 +101,7 @@ impl StudentWork {
         self.cell.score.map(|score| format!("{}/{possible}", text::points(score))).unwrap_or_default()
     }
 
-    /// Describes the extension, the late days spent, and whether the score is hidden or dropped.
+    /// Returns notes to show next to the score, such as `extension, 2 late days, not posted`.
     pub fn notes(&self) -> String {
         let extension = self.dates.extension.unwrap_or_default();
         let has_own_dates = extension.due.or(extension.lock).or(extension.unlock).is_some();

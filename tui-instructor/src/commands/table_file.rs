@@ -12,7 +12,7 @@ use super::bulk::unescape_cell;
 /// The kinds of exported table. The kind determines which columns of a workbook hold numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Export {
-    /// The gradebook in Canvas's columns.
+    /// The gradebook, in the column layout that Canvas uses.
     Gradebook,
     /// The final grades for the registrar.
     FinalGrades,
@@ -25,12 +25,13 @@ pub enum Export {
 }
 
 impl Export {
-    /// Returns the contents for a file named `path`, given the table as CSV.
+    /// Converts a CSV table to a workbook if `path` ends in `.xlsx`. Otherwise, returns the CSV unchanged.
     pub fn encode(self, csv: &[u8], path: &Path) -> Result<Vec<u8>> {
         if !is_xlsx(path)? {
             return Ok(csv.to_vec());
         }
-        // A workbook's cells have types, so they don't need the apostrophe that stops formulas in CSV.
+        // In CSV, text such as `=Ada` is escaped with an apostrophe so that it isn't run as a formula. Remove the
+        // apostrophe, because a workbook marks such cells as text.
         let unescape = |cells: Vec<String>| cells.iter().map(|cell| unescape_cell(cell)).collect();
         let text = String::from_utf8_lossy(csv);
         let rows: Vec<Vec<String>> = split(&text, b',').flatten().map(|line| unescape(line.cells)).collect();

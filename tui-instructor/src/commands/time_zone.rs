@@ -1,4 +1,4 @@
-//! Chooses the time zone of a new course, and asks what a change of zone does to the dates.
+//! Chooses the time zone of a new course. When a course's zone changes, asks the user whether to move its dates.
 
 use jiff::tz::TimeZone;
 use lectern_cli::args::CourseArg;
@@ -32,7 +32,7 @@ pub struct Example {
 }
 
 impl Example {
-    /// Finds a due date whose time of day would change, preferably the next one.
+    /// Finds a due date whose local time would be different in `new_zone`. Prefers the next upcoming due date.
     pub async fn find(slug: &CourseArg, new_zone: &str, session: &Session) -> Result<Option<Self>> {
         let old_zone = course::get(slug, session).await?.time_zone;
         let load = |name: &str| dates::zone(if name.is_empty() { "UTC" } else { name });
@@ -55,7 +55,8 @@ impl Example {
         Ok(dues.into_iter().map(example).find(|example| example.before != example.after))
     }
 
-    /// Asks whether all dates should keep their times of day.
+    /// Asks whether to move the course's dates so that, for example, 23:59 in the old zone becomes 23:59 in the new
+    /// one.
     pub fn ask(&self) -> Result<bool> {
         let Self { assignment, before, after, .. } = self;
         let facts = format!("{assignment} is due {before}. In the new time zone, that moment is {after}.");
@@ -73,7 +74,7 @@ impl Example {
     }
 }
 
-/// Reports how many dates kept their times of day.
+/// Returns a message that says how many dates were moved to keep their local time in the new time zone.
 pub fn moved_message(moved: u32) -> String {
     format!("{} to keep the times of day.", text::count(moved, "date moved", "dates moved"))
 }

@@ -1,4 +1,5 @@
-//! Exports the submissions, runs JPlag and reads its result, all in one step. Used by the full-screen interface.
+//! Exports the submissions, runs the plagiarism detector JPlag on them, and reads its result. Used by the full-screen
+//! interface.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -12,21 +13,21 @@ use super::show;
 use crate::cli::ExportSimilarArgs;
 use crate::commands::submission::summaries;
 
-/// The maximum number of pairs that a screen lists.
+/// The maximum number of pairs of similar submissions to list.
 const MAX_PAIRS: usize = 1_000;
 
-/// Says what to compare, and where.
+/// Options for comparing an assignment's submissions with JPlag.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompareOptions {
-    /// The assignment.
+    /// The assignment whose submissions are compared.
     pub assignment: AssignmentRef,
-    /// The folder for the work and the result.
+    /// The folder for the exported submissions and JPlag's result.
     pub dir: PathBuf,
-    /// The assignments of earlier terms.
+    /// Assignments from earlier terms, whose submissions are included in the comparison.
     pub with: Vec<AssignmentRef>,
-    /// JPlag's jar file. Without it, the user runs JPlag.
+    /// The path of JPlag's jar file. If `None`, the user must run JPlag by hand.
     pub jar: Option<PathBuf>,
-    /// If false, only the result that the folder already has is read.
+    /// Whether to export the submissions and compare them. If false, only reads an existing result from `dir`.
     pub export: bool,
 }
 
@@ -40,29 +41,29 @@ impl CompareOptions {
 /// The outcome of a comparison.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Comparison {
-    /// The command that runs JPlag, if the work was exported.
+    /// The shell command that runs JPlag on the exported submissions. `None` if nothing was exported.
     pub command: Option<String>,
-    /// The pairs, most similar first. `None` if there is no result yet.
+    /// The pairs of similar submissions, most similar first. `None` if JPlag hasn't produced a result yet.
     pub pairs: Option<Vec<ListedPair>>,
 }
 
-/// A pair in the list of a result.
+/// Two submissions that JPlag found to be similar.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ListedPair {
-    /// Its position in the result, starting at 1.
+    /// The pair's position in JPlag's result, starting at 1.
     pub number: u32,
     /// The names of the two authors.
     pub labels: [String; 2],
-    /// The similarities.
+    /// JPlag's similarity scores for the two submissions.
     pub pair: Pair,
 }
 
-/// Runs the steps that the options ask for, and lists the result.
+/// Exports the submissions and runs JPlag, if `options` asks for that. Then reads JPlag's result, if there is one.
 pub async fn compare(options: &CompareOptions, session: &Session) -> Result<Comparison> {
     let mut comparison = Comparison::default();
     if options.export {
         if let Some(jar) = &options.jar {
-            // Check this first, because an export sets the last result aside.
+            // Check that the jar file exists before exporting, because exporting moves JPlag's previous result away.
             std::fs::metadata(jar).map_err(|error| Error::io(jar, error))?;
         }
         let CompareOptions { assignment, dir, with, .. } = options.clone();
@@ -86,7 +87,7 @@ pub async fn compare(options: &CompareOptions, session: &Session) -> Result<Comp
     Ok(comparison)
 }
 
-/// Numbers the pairs, and keeps those that share a passage. JPlag also lists pairs that have nothing in common.
+/// Numbers the pairs of submissions from 1, and then drops those with nothing in common, which JPlag also lists.
 fn matching_pairs(pairs: impl Iterator<Item = Pair>) -> impl Iterator<Item = (u32, Pair)> {
     (1..).zip(pairs).filter(|(_, pair)| pair.highest > 0.0).take(MAX_PAIRS)
 }
@@ -119,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn omits_pairs_without_passages() {
+    fn pairs_with_zero_similarity_are_omitted() {
         let pairs = [0.5, 0.0, 0.2].map(|share| Pair {
             names: ["ada", "bob"].map(String::from),
             average: share,
@@ -130,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn failure_names_its_cause() {
+    fn failure_reason_is_extracted_from_jplag_output() {
         assert_eq!(
             failure_reason("[ERROR] Not enough submissions\n\tat de.jplag\ndone\n"),
             "[ERROR] Not enough submissions"

@@ -21,12 +21,12 @@ use super::{create, invalid};
 use crate::cli::{ApplyCourseArgs, FolderArgs, PlanCourseArgs};
 use crate::rule_change::{self, Impact};
 
-/// The maximum number of writes in one preview. Each new question counts as one write.
+/// The maximum number of writes whose effect on grades can be previewed at once. Each new question counts as one write.
 const MAX_PREVIEWED: usize = 1_000;
 /// The value of `--overwrite` that covers every conflict.
 const ALL: &str = "all";
 
-/// Validates a folder without a server.
+/// Runs `course check`, which validates a course folder without contacting a server.
 pub async fn check(dir: &Path, session: &Session) -> Result<()> {
     let directory = Directory::open(dir)?;
     let course = &directory.folder.course;
@@ -40,7 +40,7 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
     })
 }
 
-/// Shows what `apply` would do.
+/// Runs `course plan`, which shows what `course apply` would change.
 pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
     let directory = Directory::open(&args.folder.dir)?;
     directory.warn(session);
@@ -48,7 +48,7 @@ pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
     session.show(review.to_json(args, false), || review.describe(args))
 }
 
-/// Shows the plan, asks, and changes the course.
+/// Runs `course apply`. Shows the planned changes, asks for confirmation, and makes them on the server.
 pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     let (folder, directory) = (&args.plan.folder, Directory::open(&args.plan.folder.dir)?);
     directory.warn(session);
@@ -64,8 +64,8 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
         return Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message));
     }
-    // Without `--lower`, the server normally freezes posted grades that would fall. It can't do so if the assignment's
-    // points change, so refuse such a plan here.
+    // Without `--lower`, the server normally keeps a posted grade at its old value instead of lowering it. It can't do
+    // so if the assignment's points change, so refuse such a plan here.
     if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
         let grades = text::count(impact.posted_down, "posted grade", "posted grades");
         let message = format!("{grades} would fall, so nothing was changed. To allow that, add --lower");
@@ -95,7 +95,8 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     })
     .await?;
     if !review.wanted.pulled.is_empty() && review.sorted(folder).kept.is_empty() {
-        // The base on the server now includes the pulled values, so clear the local record of them.
+        // The merge base on the server now includes the values that `course pull` wrote into the folder, so the local
+        // record of them is no longer needed.
         Pulled::new(&folder.dir, &review.comparison.live.course_id, session).write(BTreeSet::new())?;
     }
     session.show(value, || match (is_new, has_changes) {
@@ -105,7 +106,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Checks a plan that is too long to preview. Fails if the plan does either of the following:
+/// Checks a plan that has too many changes for the server to preview. Fails if the plan does either of the following:
 ///
 /// * Changes an assignment's points without `--lower`. This could lower posted grades without consent.
 /// * Deletes an assignment. The server might refuse the deletion after earlier steps have already removed the
@@ -125,7 +126,7 @@ fn require_safe_without_preview(changes: &[&Difference], lower: bool) -> Result<
     Ok(())
 }
 
-/// Fails if there are conflicts, and says how to decide them.
+/// Fails if the folder and the server have conflicting changes. The error explains how to resolve them.
 pub(super) fn require_no_conflicts(conflicts: &[&Difference]) -> Result<()> {
     let keys: BTreeSet<&str> = conflicts.iter().map(|conflict| conflict.part.key.as_str()).collect();
     let Some(first) = keys.first() else { return Ok(()) };
@@ -137,12 +138,12 @@ pub(super) fn require_no_conflicts(conflicts: &[&Difference]) -> Result<()> {
     Err(Error::refused(Code::Aborted, "CONFLICT", message))
 }
 
-/// Returns true if `--overwrite` covers a difference.
+/// Returns true if `--overwrite` names the part that differs, or if it is `all` and the difference is a conflict.
 pub(super) fn is_overwritten(difference: &Difference, args: &FolderArgs) -> bool {
     args.overwrite.iter().any(|key| difference.part.is_named(key) || (key == ALL && difference.side == Side::Both))
 }
 
-/// Fails if `--overwrite` names something that neither side has.
+/// Fails if a key given to `--overwrite` exists neither in the folder nor on the server.
 pub(super) fn check_overwrite(comparison: &Comparison, args: &FolderArgs) -> Result<()> {
     let is_known = |key: &str| comparison.parts.0.iter().chain(&comparison.live.parts.0).any(|it| it.id.is_named(key));
     match args.overwrite.iter().find(|key| key.as_str() != ALL && !is_known(key)) {
@@ -180,21 +181,21 @@ fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
     sorted
 }
 
-/// A plan, and what it does to grades.
+/// The changes that `course apply` would make and their effect on grades, for the user to review.
 struct Review {
     wanted: Wanted,
     comparison: Comparison,
     plan: Plan,
     /// True if the course doesn't exist yet.
     is_new: bool,
-    /// True if the plan has more writes than fit into a preview.
+    /// True if the plan has too many writes to preview their effect on grades. See `MAX_PREVIEWED`.
     is_too_long: bool,
     checkout: Option<Checkout>,
-    /// If the git checkout may lack changes that were already applied to the course, a message that explains why.
+    /// A warning that the git checkout may be older than the one last applied to the course, or `None` if it isn't.
     outdated: Option<String>,
     /// The plan's effect on grades, or `None` if there was no preview.
     impact: Option<Impact>,
-    /// The impact that `--lower` would have, if the plan freezes grades.
+    /// The effect on grades if the user added `--lower`. Only set if some grades are kept from falling without it.
     lowered: Option<Impact>,
 }
 
@@ -332,7 +333,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn risky_changes_need_a_preview() {
+    fn deleting_assignment_or_changing_points_needs_preview() {
         let is_safe = |detail: Detail, lower: bool| {
             let change = Difference { part: PartId::new(Kind::Assignment, "hw1"), detail, side: Side::Folder };
             require_safe_without_preview(&[&change], lower).is_ok()

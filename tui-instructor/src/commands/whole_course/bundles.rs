@@ -1,6 +1,6 @@
-//! Converts between the zip files that hold a checker's tests and the files inside them.
+//! Packs and unpacks the zip files that hold a checker's tests.
 //!
-//! Courses are compared by the files inside, because two zip files with the same content can differ.
+//! Tests are compared by their unpacked files, because zipping the same files twice can produce different bytes.
 
 use std::fs::File;
 use std::io::{self, Cursor, Read as _, Write as _};
@@ -15,7 +15,7 @@ use lectern_proto::v1;
 use zip::write::SimpleFileOptions;
 use zip::{DateTime, ZipArchive, ZipWriter};
 
-/// Calls `visit` with each file in a zip file. Leaves out directories and links.
+/// Calls `visit` with each file in a zip file. Skips directories and symlinks.
 pub fn unpack(zip: &[u8], mut visit: impl FnMut(StoredFile, &[u8]) -> io::Result<()>) -> io::Result<()> {
     let mut archive = ZipArchive::new(Cursor::new(zip)).map_err(io::Error::other)?;
     check_size(&mut archive, MAX_FILES).map_err(io::Error::other)?;
@@ -46,7 +46,7 @@ pub fn pack(files: &[(StoredFile, Vec<u8>)], path: &Path) -> io::Result<()> {
     zip.finish().map(drop).map_err(io::Error::other)
 }
 
-/// Returns the files in a stored zip file. Downloads it only if this machine hasn't listed it before.
+/// Lists the contents of a zip file on the server. The list is cached locally, to avoid downloading the file again.
 pub async fn list(zip: &v1::FileRef, session: &Session) -> Result<Vec<StoredFile>> {
     let digest = format::hex(&zip.digest);
     let cached = private_file::read(&cache_path(&digest, session)).ok().flatten();
@@ -63,7 +63,7 @@ pub async fn list(zip: &v1::FileRef, session: &Session) -> Result<Vec<StoredFile
     Ok(files)
 }
 
-/// Saves the list of files in the zip file that has this digest.
+/// Caches a zip file's list of contents on disk, keyed by the zip file's digest.
 pub fn remember(digest: &str, files: &[StoredFile], session: &Session) {
     // Ignore write errors. This is only a cache, so a failure just makes the next run slower.
     let _ = private_file::replace(&cache_path(digest, session), &serde_json::json!(files).to_string());
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_round_trip() {
+    fn zipping_and_unzipping_preserves_files() {
         let script = StoredFile { executable: true, ..StoredFile::of("run_autograder", b"true") };
         let files = [(script, b"true".to_vec()), (StoredFile::of("data/empty", b""), Vec::new())];
         let scratch = Scratch::new().unwrap();

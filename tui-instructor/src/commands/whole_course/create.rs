@@ -1,4 +1,5 @@
-//! Creates a course and the parts that it lacks, for `load`, `import` and `copy`. Existing parts stay as they are.
+//! Creates a course for `course load`, `course import` and `course copy`, or adds missing parts (assignments, modules
+//! and so on) to an existing course. Existing parts are not changed.
 
 use lectern_archive::merge::{Detail, Difference, Side, is_set_after_creation};
 use lectern_archive::{Assignment, Course, Item, Kind, Parts};
@@ -19,25 +20,26 @@ use crate::rule_change;
 pub struct CreateOptions<'a> {
     /// The instructor's username. If empty, the caller becomes the instructor.
     pub instructor: &'a str,
-    /// What to do if somebody else's course has the slug.
+    /// What to do if an unrelated course already has the same slug.
     pub existing: IfExisting,
-    /// Identifies the input. An interrupted run with the same seed is resumed.
+    /// Identifies the input that the course is created from. If an earlier run with the same seed was interrupted, this
+    /// run resumes it.
     pub seed: &'a [u8],
     pub listener: Listener<'a>,
 }
 
-/// What to do with an existing course that an earlier run didn't create.
+/// What to do if the course already exists, and wasn't created by an earlier run of the same command.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum IfExisting {
     Refuse,
-    /// Add the missing parts, and ignore the course's merge base. The input comes from another course, so its keys are
-    /// unrelated to the keys in that base.
+    /// Add the missing parts from a different course. The existing course's merge base is ignored, because its keys are
+    /// unrelated to those of the other course.
     Add,
-    /// Add the missing parts, and use the course's merge base. The input is this course's own folder.
+    /// Add the missing parts from the course's own folder, using the course's merge base.
     AddOwn,
 }
 
-/// What a run has created, and what it has left alone.
+/// The result of loading, importing or copying a course: the parts that were created, and existing parts that differ.
 #[derive(Default)]
 pub struct Outcome {
     /// Counts of the created parts, such as "2 modules".
@@ -67,8 +69,8 @@ pub fn request(wanted: &Course, instructor: &str) -> v1::CreateCourseRequest {
     }
 }
 
-/// Fails if the caller may not create the course, or add to it if it `exists`. Also fails if the server is too old for
-/// the course.
+/// Fails if the user isn't allowed to create the course or, if it already `exists`, to add content to it. Also fails if
+/// the course uses a feature that the server is too old for.
 pub async fn check_rights(wanted: &Course, instructor: &str, exists: bool, session: &Session) -> Result<()> {
     if let Some(feature) = new_feature(wanted) {
         rule_change::require_new_server(feature, session).await?;
@@ -101,7 +103,8 @@ fn new_feature(course: &Course) -> Option<&'static str> {
     features.into_iter().find(|(is_used, _)| *is_used).map(|(_, name)| name)
 }
 
-/// Checks that the run may go ahead. Returns which course, if any, has the slug.
+/// Checks that the course may be created or added to. Returns whether it already exists, and if so, whether an earlier
+/// run of this command created it.
 async fn check(options: &CreateOptions<'_>, wanted: &Course, session: &Session) -> Result<ExistingCourse> {
     let slug = &wanted.about.slug;
     let existing = Journal::new(slug, options.seed, session).check_existing(slug, session).await?;
@@ -119,7 +122,7 @@ fn slug_taken_error(slug: &str) -> Error {
     ))
 }
 
-/// Returns what a run would create. Fails if it would be refused.
+/// Returns the parts that would be created, without changing anything. Fails if creating the course would be refused.
 pub async fn preview(options: &CreateOptions<'_>, wanted: &Wanted, session: &Session) -> Result<Outcome> {
     let before = check(options, &wanted.course, session).await?;
     let live = match before {
@@ -130,7 +133,8 @@ pub async fn preview(options: &CreateOptions<'_>, wanted: &Wanted, session: &Ses
     Ok(outcome(before, &comparison))
 }
 
-/// Creates the course, unpublished, unless it exists. Returns which course, if any, had the slug before.
+/// Creates an empty, unpublished course, unless it already exists. Returns whether it existed, and if so, whether an
+/// earlier run of this command created it.
 pub async fn course(options: &CreateOptions<'_>, wanted: &Course, session: &Session) -> Result<ExistingCourse> {
     let (slug, before) = (&wanted.about.slug, check(options, wanted, session).await?);
     if before != ExistingCourse::Other {
@@ -146,7 +150,8 @@ pub async fn course(options: &CreateOptions<'_>, wanted: &Course, session: &Sess
     Ok(ExistingCourse::Other)
 }
 
-/// Creates the parts that the course lacks, and finishes those that an interrupted run began.
+/// Creates the course's missing parts, such as assignments and modules. Also completes any parts that an interrupted
+/// run left half created.
 pub async fn contents(
     options: &CreateOptions<'_>,
     before: ExistingCourse,
@@ -168,17 +173,18 @@ async fn read(options: &CreateOptions<'_>, before: ExistingCourse, wanted: &Want
 fn compare(before: ExistingCourse, wanted: &Wanted, live: Live) -> Result<Comparison> {
     let mut base = live.base.clone().unwrap_or_default();
     if live.base.is_none() && before == ExistingCourse::Ours {
-        // An older server doesn't know how far the interrupted run got, so every part may be unfinished.
+        // We are resuming an interrupted run, but the server is too old to store a merge base, which would record that
+        // run's progress. Treat every part as unfinished.
         base.begin(&Parts::of(&wanted.course).map_err(invalid)?, &Parts::default());
     }
     Comparison::new(wanted, live, base)
 }
 
-/// Splits the differences that come from the input into two lists. The first holds those that create a part or finish
-/// creating one, which are applied. The second holds changes to existing parts, which are only reported.
+/// Returns the differences to apply, and the differences to only report. The former create a part of the course, or
+/// finish creating one. The latter would change an existing part.
 fn split(before: ExistingCourse, comparison: &Comparison) -> (Vec<&Difference>, Vec<&Difference>) {
     let has_policy = comparison.live.parts.of_kind(Kind::Policy).any(|policy| !policy.fields.is_empty());
-    // Repeating a load, an import or a copy adds what is missing, even if the base says that somebody deleted it.
+    // Repeating a load, import or copy recreates a missing part, even if the merge base shows that somebody deleted it.
     let is_missing = |it: &Difference| it.detail == Detail::OnlyInFolder;
     let is_creation = |difference: &&Difference| {
         let (part, field) = (&difference.part, difference.field());
@@ -201,8 +207,8 @@ fn outcome(before: ExistingCourse, comparison: &Comparison) -> Outcome {
     let mut kinds: Vec<Kind> = created.iter().filter(|it| it.field().is_none()).map(|it| it.part.kind).collect();
     kinds.extend(created.iter().map(|it| it.part.kind).find(|kind| *kind == Kind::Policy));
     let course = (before == ExistingCourse::Nothing).then(|| "1 course".to_owned());
-    // Only report differences in the general settings if there is a base. If the input comes from another course, those
-    // settings are expected to differ.
+    // Only report differences in the course's general settings, such as its title, if a merge base is in use. Without
+    // one, the input may come from another course, whose settings are expected to differ.
     others.retain(|it| it.part.kind != Kind::Course || comparison.live.base.is_some());
     let reporter = Reporter::new(&comparison.live.course.about.time_zone);
     Outcome {
@@ -219,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn simple_late_policy_needs_no_new_server() {
+    fn simple_late_policy_is_supported_by_old_servers() {
         let mut course = Course::default();
         course.policy.late = Some(LatePolicy { deduct: 1_000, every: "day".into(), floor: 0 });
         normalize(&mut course);

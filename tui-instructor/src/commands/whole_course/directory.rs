@@ -15,7 +15,7 @@ use lectern_proto::MAX_FILE_BYTES;
 use super::engine::Wanted;
 use super::files::{Files, Place};
 
-/// The most problems that an error lists.
+/// The maximum number of problems to list in the error for an invalid folder.
 const MAX_PROBLEMS: usize = 50;
 
 /// A course folder on disk.
@@ -29,7 +29,7 @@ struct Paths {
     root: PathBuf,
     /// Maps each file's name, normalized to Unicode's composed form (NFC), to its actual path on disk.
     by_name: BTreeMap<String, PathBuf>,
-    /// The scripts that were read and have CRLF line ends.
+    /// The scripts read so far that have CRLF line endings, which Linux can't run.
     crlf_scripts: BTreeSet<String>,
     /// The files that git records as executable. Only used on Windows, where files have no executable bit.
     executables: BTreeSet<String>,
@@ -114,7 +114,7 @@ impl Directory {
         self.paths.by_name.contains_key(name)
     }
 
-    /// Returns the source of the course's files.
+    /// Returns a `Files` that reads the course's file contents from this folder.
     pub fn files(&self) -> Result<Files> {
         let mut places = BTreeMap::new();
         for (digest, location) in &self.folder.contents {
@@ -123,7 +123,7 @@ impl Directory {
         Files::new(places)
     }
 
-    /// Returns the folder's course, under another slug if one is given.
+    /// Returns the course that this folder describes. If `slug` is given, it replaces the course's own slug.
     pub fn wanted(&self, slug: Option<&str>) -> Wanted {
         let (mut course, relative_dates) = (self.folder.course.clone(), self.folder.relative_dates.clone());
         if let Some(slug) = slug {
@@ -171,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_scripts_with_windows_line_ends() {
+    fn scripts_with_crlf_line_endings_are_detected() {
         assert!(is_crlf_script(b"#!/bin/sh\r\necho\r\n"));
         assert!(!is_crlf_script(b"#!/bin/sh\necho\r\n") && !is_crlf_script(b"notes\r\n"));
     }

@@ -16,21 +16,24 @@ use super::live::{Live, save_base};
 use super::steps::{self, Options, Step};
 use super::{Listener, invalid, send};
 
-/// A course from a folder, an archive or another course.
+/// The desired state of a course, read from a folder, an archive or another course.
 #[derive(Clone, Default)]
 pub struct Wanted {
-    /// The normalized course. Its slug is that of the course to change.
+    /// The desired course, in normalized form. Its slug selects the course to change on the server.
     pub course: Course,
-    /// The date fields that were given relative to today. They only take effect when their part is first created.
+    /// The date fields that were given relative to today. Such a date is only used when its part (an assignment, for
+    /// example) is first created.
     pub relative_dates: BTreeSet<(PartId, String)>,
-    /// The fingerprints of the values that `course pull` has written into the folder.
+    /// Hashes of the values that `course pull` has written into the folder. They keep later edits of those values from
+    /// looking like conflicts.
     pub pulled: BTreeSet<String>,
-    /// For a copy, the original course, which is recorded as the merge base instead of `course`. The copy's new dates
-    /// then look like changes on the server, so they can be pulled into the original's folder.
+    /// When copying a course, the course that is being copied. It is recorded as the new course's merge base, instead
+    /// of `course`. The shifted dates then look like edits made on the server, so `course pull` can write them into the
+    /// original course's folder.
     pub original: Option<Parts>,
 }
 
-/// The differences between a wanted and a live course.
+/// The differences between the desired state of a course and its current state on the server.
 pub struct Comparison {
     /// The parts of the wanted course. If a part already exists, its relative dates are replaced with the dates on the
     /// server.
@@ -40,14 +43,15 @@ pub struct Comparison {
     pub differences: Vec<Difference>,
 }
 
-/// The calls that apply the chosen differences to the live course.
+/// The API calls that apply a chosen set of differences to the course on the server.
 pub struct Plan {
     target: Parts,
     pub steps: Vec<Step>,
 }
 
 impl Comparison {
-    /// Compares two courses. `base` is the live course's base, or a substitute for it.
+    /// Compares the desired course with the course on the server. `base` is the merge base, which records each field as
+    /// it was last applied. If the server stores none, the caller passes a substitute, such as an empty one.
     pub fn new(wanted: &Wanted, live: Live, mut base: Base) -> Result<Self> {
         let mut parts = Parts::of(&wanted.course).map_err(invalid)?;
         merge::settle(&mut parts, &live.parts, &wanted.relative_dates);
@@ -85,8 +89,8 @@ impl Comparison {
     /// Works out the calls that apply the `chosen` differences to the live course.
     pub fn plan(&self, wanted: &Wanted, chosen: &[&Difference], options: Options) -> Result<Plan> {
         let (mut course, target) = self.merge(chosen)?;
-        // Merging drops the quizzes' access codes, so copy them back from the input. Only archives of version 1 contain
-        // such codes.
+        // Merging drops the quizzes' access codes, so copy them back from `wanted`. Only course archives in format
+        // version 1 contain such codes.
         for quiz in &mut course.quizzes {
             let source = wanted.course.quizzes.iter().find(|it| it.assignment == quiz.assignment);
             if let (Some(code), Some(given)) =
@@ -100,7 +104,7 @@ impl Comparison {
         Ok(Plan { steps: steps::plan(&course, &target, &self.live, options)?, target })
     }
 
-    /// Makes the plan's calls, and records the new base if the live course has one.
+    /// Sends the plan's API calls to the server. Also updates the course's merge base, if one was read from the server.
     pub async fn run(
         &self,
         wanted: &Wanted,
@@ -141,8 +145,9 @@ impl Comparison {
         let (live, mut base) = (reread.as_ref().unwrap_or(&self.live), begun.clone());
         match &wanted.original {
             Some(original) if is_complete => {
-                // Record all of the original's parts in the base, so that announcements that weren't copied look
-                // deleted on the server. Otherwise, applying the original's folder would post them again.
+                // This course is a copy. Record every part of the original course in the merge base, so that
+                // announcements that weren't copied look as if they were deleted on the server. Otherwise, applying the
+                // original course's folder to the copy would post them again.
                 base.adopt(original, original, &live.ids);
                 base.record(original, Some(original), &live.parts, &live.ids);
             }
@@ -152,7 +157,7 @@ impl Comparison {
     }
 }
 
-/// Fails if runners can't run the tests of one of these assignments.
+/// Validates the test files of the assignments in `slugs`. Fails if a runner wouldn't be able to run them.
 pub async fn check_tests(
     course: &Course,
     slugs: &BTreeSet<String>,

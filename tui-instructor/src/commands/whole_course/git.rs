@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use lectern_archive::folder::is_course_path;
 
-/// The suffix added to a recorded commit id if the checkout had uncommitted changes when it was applied.
+/// Appended to a commit id to record that the checkout had uncommitted changes when `course apply` ran.
 const DIRTY: char = '+';
 
 /// A course folder in a git checkout.
@@ -18,7 +18,7 @@ pub struct Checkout {
     pub uncommitted: BTreeSet<String>,
 }
 
-/// Runs git. Returns `None` if it is missing or fails.
+/// Runs git in `dir` and returns its output, or `None` if git isn't installed or fails.
 fn git(dir: &Path, args: &[&str]) -> Option<String> {
     let output = Command::new("git").arg("-C").arg(dir).args(args).stdin(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
@@ -26,7 +26,7 @@ fn git(dir: &Path, args: &[&str]) -> Option<String> {
 
 /// Returns the paths in the folder that git records as executable.
 pub fn executables(dir: &Path) -> BTreeSet<String> {
-    // An entry is `MODE ID STAGE<TAB>PATH`.
+    // Git prints each file as `MODE ID STAGE<TAB>PATH`.
     let entries = git(dir, &["ls-files", "--stage", "-z"]).unwrap_or_default();
     entries
         .split('\0')
@@ -35,11 +35,11 @@ pub fn executables(dir: &Path) -> BTreeSet<String> {
 }
 
 impl Checkout {
-    /// Returns `None` if the folder isn't in a checkout.
+    /// Reads the git status of the course folder `dir`. Returns `None` if it isn't in a git checkout.
     pub fn open(dir: &Path) -> Option<Self> {
         let prefix = git(dir, &["rev-parse", "--show-prefix"])?;
         let status = git(dir, &["status", "--porcelain", "-z", "--no-renames", "--untracked-files=all", "--", "."])?;
-        // An entry is two letters, a space, and a path from the top of the checkout.
+        // Git prints each file as two status letters, a space, and a path relative to the repository root.
         let paths = status.split('\0').filter_map(|entry| entry.get(3..)?.strip_prefix(prefix.trim_end_matches('\n')));
         Some(Self {
             dir: dir.into(),
@@ -55,8 +55,8 @@ impl Checkout {
         Some(if self.uncommitted.is_empty() { head } else { format!("{head}{DIRTY}") })
     }
 
-    /// Checks whether this checkout contains everything that was last applied to the course. `applied` is the `state`
-    /// of the checkout that was applied. Returns a message if something may be missing, and `None` otherwise.
+    /// Returns a warning if this checkout may be missing changes that were already applied to the course. `applied` is
+    /// the value that `state()` returned during the last `course apply`.
     pub fn lacks(&self, applied: &str) -> Option<String> {
         let commit = applied.trim_end_matches(DIRTY);
         if !commit.bytes().all(|byte| byte.is_ascii_hexdigit()) {
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_modes_from_git() {
+    fn executable_bits_are_read_from_git() {
         let scratch = Scratch::new().unwrap();
         let dir = scratch.path().join("course");
         fs::create_dir(&dir).unwrap();
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn detects_old_checkout() {
+    fn checkout_that_lacks_applied_changes_is_detected() {
         let scratch = Scratch::new().unwrap();
         let (top, dir) = (scratch.path(), scratch.path().join("course"));
         fs::create_dir(&dir).unwrap();

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::invalid;
 
-/// The example's files. `{slug}`, `{zone}` and `{due}` are filled in.
+/// The files of the example course. `{slug}`, `{zone}` and `{due}` in their text are placeholders.
 const EXAMPLE: [(&str, &str); 9] = [
     ("course.toml", include_str!("example/course.toml")),
     ("syllabus.md", include_str!("example/syllabus.md")),
@@ -24,7 +24,7 @@ const EXAMPLE: [(&str, &str); 9] = [
     ("questions/basics.toml", include_str!("example/questions/basics.toml")),
 ];
 const GIT_ATTRIBUTES: &str = ".gitattributes";
-/// The example's work is due this many days from today.
+/// The example course's assignments are due this many days from today.
 const DUE_IN_DAYS: i64 = 14;
 
 pub fn run(dir: &Path, session: &Session) -> Result<()> {
@@ -62,9 +62,10 @@ mod tests {
 
     use super::*;
 
-    /// The example must also be valid once the user has removed the `# ` before each suggested setting.
+    /// The example course has commented-out settings, such as `# attempts = 5`. It must stay valid if they are
+    /// uncommented.
     #[test]
-    fn example_is_valid() {
+    fn example_course_folder_is_valid() {
         for with_suggestions in [false, true] {
             let mut source: BTreeMap<String, Vec<u8>> = BTreeMap::new();
             for (name, content) in example("cs1", &TimeZone::UTC, 1_800_000_000_000) {

@@ -33,10 +33,10 @@ pub struct Live {
     /// The stored merge base. `None` if the server is too old to store one, or if the caller didn't ask for it.
     pub base: Option<Base>,
     pub ids: Ids,
-    /// The current revision of each part, which an update must send. There can be a revision for an assignment's rubric
-    /// even if the assignment currently has no rubric.
+    /// The current revision of each part of the course. A request that updates a part must include its revision. An
+    /// assignment without a rubric can still have a rubric revision.
     pub revisions: BTreeMap<PartId, u64>,
-    /// The positions of modules and materials, and the numbers of questions.
+    /// The position of each module and material, and each question's number in the question bank.
     pub numbers: BTreeMap<PartId, u32>,
     /// The checkers' settings, by the assignment's slug.
     pub checkers: BTreeMap<String, v1::CheckerSettings>,
@@ -54,14 +54,14 @@ struct Details {
 }
 
 impl Live {
-    /// Returns the course that creating `wanted` would give, before anything is added to it.
+    /// Returns the state that `wanted` would have right after it is created: its general settings, but no content.
     pub fn empty(wanted: &Course) -> Result<Self> {
         let course = Course { about: wanted.about.clone(), ..Course::default() };
         Ok(Self { parts: Parts::of(&course).map_err(invalid)?, course, ..Self::default() })
     }
 
     /// Reads everything that staff can see of a course, except for people and their work. Modules, questions and
-    /// announcements get the keys that they have in the base or in `wanted`.
+    /// announcements have no slug on the server, so each takes the key of its match in the merge base or in `wanted`.
     pub async fn read(slug: &str, wanted: &Course, with_base: bool, session: &Session) -> Result<Self> {
         let found = course::get(&CourseArg::new(slug), session).await?;
         let mut live = Self { course_id: found.course_id.clone(), ..Self::default() };
@@ -137,7 +137,7 @@ impl Live {
         Ok(())
     }
 
-    /// Reads the policy, the groups and the assignments.
+    /// Reads the grading policy, the assignment groups and the assignments.
     async fn read_assignments(&mut self, session: &Session) -> Result<()> {
         let course = self.course_id.clone();
         let policy = session.call(v1::GetGradingPolicyRequest { course: course.clone() }).await?;
@@ -313,7 +313,8 @@ async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Detai
     Ok(details)
 }
 
-/// Writes the entries of `base` that differ from those of `stored`.
+/// Saves `base` as the course's merge base. Only sends the entries that differ from `stored`, the server's current
+/// copy.
 pub async fn save_base(course: &str, base: &Base, stored: &Base, session: &Session) -> Result<()> {
     let (entries, names) = base.changes_since(stored);
     for entries in entries.chunks(PAGE_SIZE as usize) {
@@ -329,7 +330,7 @@ pub async fn save_base(course: &str, base: &Base, stored: &Base, session: &Sessi
     Ok(())
 }
 
-/// Returns a course, or `None` if the caller can see none with this slug.
+/// Looks up a course by slug. Returns `None` if it doesn't exist or the user can't see it.
 pub async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
     match session.call(v1::GetCourseRequest { course: slug.into() }).await {
         Ok(response) => Ok(response.course),

@@ -44,8 +44,8 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
     save(dir, &changes, &mut Files::new(live.places.clone())?, session).await?;
     let mut base = live.base.clone().unwrap_or_default();
     base.forget_replaced(&live.ids);
-    // The new folder already contains everything from the last applied commit. Record that commit as pulled, so that
-    // `course apply` doesn't reject the folder as outdated.
+    // The new folder comes from the server, so it has the content of the git commit that was last applied to the
+    // course. Record that commit as pulled, so that `course apply` doesn't reject the folder as outdated.
     let seen = base.commit().map(str::to_owned).into_iter().collect();
     record(dir, &live.parts, &Parts::default(), &live, base, seen, session).await?;
     warn_about_secrets(&live.course, "folder", session);
@@ -140,7 +140,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Fails if the changes would replace something that git couldn't bring back.
+/// Fails if `changes` would overwrite a file that git couldn't restore, because it is uncommitted or ignored.
 fn require_committed(dir: &Path, directory: &Directory, changes: &folder::Files) -> Result<()> {
     let uncommitted = Checkout::open(dir).map(|checkout| checkout.uncommitted).unwrap_or_default();
     let is_at_risk = |name: &&str| dir.join(name).is_file() && (uncommitted.contains(*name) || !directory.has(name));
@@ -154,7 +154,8 @@ fn require_committed(dir: &Path, directory: &Directory, changes: &folder::Files)
     )))
 }
 
-/// Writes the changes. Everything is downloaded first, so that a lost connection leaves the folder as it was.
+/// Writes the changed files into `dir`. Downloads them all first, so that a lost connection leaves the folder as it
+/// was.
 async fn save(dir: &Path, changes: &folder::Files, files: &mut Files, session: &Session) -> Result<()> {
     let scratch = Scratch::new()?;
     for content in changes.values() {
@@ -179,19 +180,21 @@ async fn record(
 ) -> Result<()> {
     let Some(stored) = &live.base else { return Ok(()) };
     base.adopt(pulled, &live.parts, &live.ids);
-    // The values of this pull replace those of earlier ones.
+    // Forget the values that earlier pulls recorded. Keep only the id of the last applied git commit.
     seen.retain(|it| base.commit() == Some(it.as_str()));
     seen.extend(merge::fingerprints(&live.parts, &base));
     seen.extend(merge::fingerprints(deleted, &base));
     Pulled::new(dir, &live.course_id, session).write(seen)?;
     match save_base(&live.course_id, &base, stored, session).await {
-        // A completed course can't be changed, so it needs no base.
+        // The server refuses this write if the course is completed. That's fine: no folder can be applied to such a
+        // course, so it needs no merge base.
         Err(error) if error.is_permanent_refusal() => Ok(()),
         result => result,
     }
 }
 
-/// Reads the folder again, and warns if it doesn't hold what was written. An ignore rule can cause that.
+/// Rereads the folder after a pull, and warns if it differs from `target`. This can happen if git ignores a pulled
+/// file.
 fn verify(dir: &Path, target: &Parts) -> Result<()> {
     let folder = Directory::open(dir)?.folder;
     let mut parts = Parts::of(&folder.course).map_err(invalid)?;
@@ -203,7 +206,8 @@ fn verify(dir: &Path, target: &Parts) -> Result<()> {
     Ok(())
 }
 
-/// Warns that the written folder or file must be kept from students, if the course has questions or tests.
+/// If the course has quiz questions or tests, warns the user not to share its export with students. `holder` names the
+/// export in the message, such as "folder".
 pub(super) fn warn_about_secrets(course: &Course, holder: &str, session: &Session) {
     if !session.is_json() && (!course.items.is_empty() || !course.checkers.is_empty()) {
         output::note(&format!("The {holder} contains answers or hidden tests. Keep it from students."));

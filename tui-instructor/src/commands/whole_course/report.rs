@@ -1,4 +1,4 @@
-//! Describes the differences between a folder and a live course.
+//! Describes the differences between a course folder and the course on the server.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 /// The maximum length of a value in the report. If a value is longer, only the field's name is shown.
 const MAX_VALUE_CHARS: usize = 60;
-/// The most file names that a line lists.
+/// The maximum number of changed files to list by name. If there are more, only their count is shown.
 const MAX_FILE_NAMES: usize = 3;
 
 /// Says whether the new values come from the folder or from the server.
@@ -19,7 +19,7 @@ const MAX_FILE_NAMES: usize = 3;
 pub enum Direction {
     FromFolder,
     FromServer,
-    /// Neither, because the differences are conflicts.
+    /// Neither the folder nor the server wins, because the differences are conflicts.
     Undecided,
 }
 
@@ -28,7 +28,7 @@ pub struct Reporter {
     zone: TimeZone,
 }
 
-/// Groups differences by part, and keeps their order.
+/// Groups differences by the part of the course that they affect, such as one assignment. Preserves their order.
 fn by_part<'a>(differences: &[&'a Difference]) -> Vec<Vec<&'a Difference>> {
     let (mut groups, mut indexes): (Vec<Vec<&Difference>>, BTreeMap<&PartId, usize>) = (Vec::new(), BTreeMap::new());
     for &difference in differences {
@@ -57,7 +57,8 @@ impl Reporter {
         Self { zone: TimeZone::get(time_zone).unwrap_or(TimeZone::UTC) }
     }
 
-    /// Returns a heading, followed by a line for each part. Returns nothing if there are no differences.
+    /// Formats one section of the report: `heading`, then a line for each part of the course that differs. Returns
+    /// `None` if there are no differences.
     pub fn section(&self, heading: &str, differences: &[&Difference], direction: Direction) -> Option<String> {
         let mut lines = vec![heading.to_owned()];
         for group in by_part(differences) {
@@ -96,7 +97,7 @@ impl Reporter {
         })
     }
 
-    /// Returns an object for each part.
+    /// Converts differences to a JSON array, with one object for each part of the course that differs.
     pub fn to_json(&self, differences: &[&Difference], direction: Direction) -> Value {
         let setting = |difference: &&Difference| {
             let Detail::Field { name, folder, server } = &difference.detail else { return None };
@@ -122,7 +123,8 @@ fn describe_change(name: &str, old: &str, new: &str) -> String {
     }
 }
 
-/// Names the files that only one of two lists has, or that differ.
+/// Compares two JSON lists of files, and returns the names of the added, removed and changed files, or their count if
+/// there are many.
 fn changed_files(a: &Value, b: &Value) -> String {
     let [a, b] = [a, b].map(|files| files.as_array().map_or(&[][..], Vec::as_slice));
     let changed = a.iter().filter(|file| !b.contains(file)).chain(b.iter().filter(|file| !a.contains(file)));
@@ -196,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn describes_settings_in_folder_syntax() {
+    fn changed_settings_are_shown_in_course_folder_syntax() {
         let due = field("due_at", json!("2027-01-26T22:59:59Z"), Value::Null);
         let text = field("description", json!("long ".repeat(20)), json!("short"));
         let starter = field("attachments", json!([{"name": "a.py", "size": 1}]), json!([{"name": "a.py", "size": 2}]));
@@ -209,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn points_out_likely_rename() {
+    fn likely_rename_produces_a_hint() {
         let part = |key: &str| Part {
             id: PartId::new(Kind::Assignment, key),
             fields: json!({"title": "Loops"}).as_object().unwrap().clone(),
