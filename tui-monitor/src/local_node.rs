@@ -8,7 +8,8 @@ use lectern_setup::local_operator::{CERTIFICATE, DATA_DIR, FOLDER, KEY, NODES};
 
 use crate::cli::Cli;
 
-/// Fills in the addresses, the CA and the certificate of the node in `--node-dir`, unless the user gave them.
+/// Fills in the connection options that the user left out (node addresses, CA and operator's certificate) from the
+/// node's data directory, which is given by `--node-dir`.
 ///
 /// Without `--node-dir`, uses the default directory if it is readable and the user named no cluster or credentials.
 pub fn apply(cli: &mut Cli) -> Result<()> {

@@ -1,5 +1,5 @@
-//! Gathers what is needed to explain a failed test, and builds the question about it. Shared by `check why` and the
-//! diagnosis screen.
+//! Collects the code and output needed to explain a failed test, and builds a question about the failure for the tutor
+//! or the staff. Shared by the `check why` subcommand and the diagnosis screen.
 
 use std::path::Path;
 
@@ -14,9 +14,10 @@ const MAX_FILE_BYTES: u64 = 256 << 10;
 const MAX_FILES: usize = 40;
 /// The maximum size of a thread's title, in bytes.
 const MAX_TITLE_BYTES: usize = 100;
-/// The name of the file through which a submission's text is passed to the tests.
+/// If a student submits text instead of files, the tests receive the text in a file with this name.
 const TEXT_FILE: &str = "submission.txt";
-/// The extensions of source code. Other files, such as essays and data, are neither read nor sent.
+/// The file extensions of source code. The contents of other files, such as essays and data, are never read or sent
+/// with a question.
 const CODE_EXTENSIONS: [&str; 22] = [
     "c", "cc", "cpp", "cs", "go", "h", "hpp", "hs", "java", "js", "kt", "ml", "php", "py", "r", "rb", "rkt", "rs",
     "scala", "sh", "sql", "ts",
@@ -107,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_code_is_read_and_sent() {
+    fn question_includes_contents_of_source_files_only() {
         let folder = tempfile::tempdir().unwrap();
         std::fs::write(folder.path().join("a.py"), "print(1)").unwrap();
         std::fs::write(folder.path().join("diary.txt"), "private").unwrap();

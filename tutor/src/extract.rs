@@ -1,4 +1,4 @@
-//! Shortens a passage to the sentences that matter for a question. The wording never changes.
+//! Shortens a passage of course material to the sentences that matter for a question. Sentences are never reworded.
 
 use std::ops::Range;
 
@@ -9,7 +9,8 @@ use crate::quotation::{TextFormat, close_code_block, fenced, join_pages, wrap};
 
 /// Phrases that mark a sentence as an example.
 const EXAMPLE_PHRASES: &[&str] = &["for example", "for instance", "e.g.", "example:"];
-/// When measuring an extract, the word count of code is divided by this number, because most of its words are symbols.
+/// Code counts less than prose toward an extract's word limit, because most of its "words" are symbols. Its word count
+/// is divided by this number.
 const CODE_DISCOUNT: usize = 2;
 
 /// A passage that is split into sentences and blocks.
@@ -82,7 +83,7 @@ impl Outline {
             }
         }
         let (_, range) = best;
-        // A sentence that ends in a colon is incomplete without what follows.
+        // If the last sentence ends in a colon, also include the sentence or block that it introduces.
         let is_open = range.end < self.units.len() && self.units[range.end - 1].text.ends_with(':');
         range.start..range.end + usize::from(is_open)
     }
@@ -151,8 +152,8 @@ fn blocks(text: &str) -> Vec<String> {
     blocks
 }
 
-/// Returns true if a block is code. Plain text doesn't mark code, so there a block counts as code if it has operators
-/// or calls but no sentences.
+/// Returns true if a block is code. In Markdown, code is fenced. In plain text, a block counts as code if it starts
+/// with `>>>`, or if it contains `=` or `(` but no sentences.
 fn is_code(block: &str, format: TextFormat) -> bool {
     if format == TextFormat::Markdown {
         return block.trim_start().starts_with("```");
@@ -162,7 +163,7 @@ fn is_code(block: &str, format: TextFormat) -> bool {
     block.starts_with(">>>") || (!is_prose && block.contains(['=', '(']))
 }
 
-/// Joins the wrapped lines of a paragraph. Items of a list and lines with columns stay separate.
+/// Joins the wrapped lines of a paragraph. Each list item or space-aligned table row starts a new string.
 fn items(block: &str) -> Vec<String> {
     let mut items: Vec<String> = Vec::new();
     for line in block.lines().map(str::trim) {
@@ -198,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn picks_matching_sentence() {
+    fn sentence_matching_question_is_extracted() {
         let outline = outline(PLAIN, TextFormat::Plain);
         let range = best(&outline, 6, "why is it a float");
         assert_eq!(outline.markdown(&range), "```text\nThe slash always gives a float.\n```");
@@ -206,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn extends_to_nearest_example() {
+    fn extract_can_be_extended_to_nearest_example() {
         let outline = outline(PLAIN, TextFormat::Plain);
         let range = best(&outline, 1, "remainder");
         assert!(!outline.has_example(&range));
@@ -215,21 +216,21 @@ mod tests {
     }
 
     #[test]
-    fn keeps_code_block_whole() {
+    fn code_block_is_never_split() {
         let text = "## Two divisions\n\nIntro. Halve it:\n```\nn = 7\n\nn //= 2\n```\nDone.";
         let outline = outline(text, TextFormat::Markdown);
         assert_eq!(outline.markdown(&best(&outline, 1, "halve")), "Halve it:\n\n```\nn = 7\n\nn //= 2\n```");
     }
 
     #[test]
-    fn keeps_list_items_apart() {
+    fn list_items_stay_on_separate_lines() {
         let outline = outline(" 1. Use names.\n 2. Indent with\n    four blanks.", TextFormat::Plain);
         assert_eq!(outline.text(&outline.all()), "1. Use names.\n2. Indent with four blanks.");
     }
 
     proptest::proptest! {
         #[test]
-        fn never_changes_words(text in "([a-zé`>|=(]{1,6}[.:]?[ \\n]{1,2}){0,60}", max_words in 0..40_usize) {
+        fn extracts_are_always_verbatim(text in "([a-zé`>|=(]{1,6}[.:]?[ \\n]{1,2}){0,60}", max_words in 0..40_usize) {
             let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
             for format in [TextFormat::Plain, TextFormat::Markdown] {
                 // Avoid `===`, which looks like a heading's underline and would be dropped from the extract.

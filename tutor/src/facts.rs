@@ -17,7 +17,7 @@ use crate::stream::End;
 /// A model passes if it gets at most this many questions wrong. Some misses are tolerated, because a correct answer
 /// with unexpected wording is scored as wrong.
 pub const MAX_MISSES: usize = 2;
-/// The maximum length of an answer in the test, in tokens.
+/// The maximum length of the model's answer to each question, in tokens.
 const ANSWER_TOKENS: usize = 96;
 
 /// A line of `questions/facts.jsonl`.
@@ -32,7 +32,7 @@ struct Fact {
     contradicts: Vec<String>,
 }
 
-/// A model's result in the test.
+/// A language model's result in the accuracy test.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
 pub struct Score {
     /// The number of questions asked.
@@ -106,7 +106,8 @@ pub async fn test(
             passages: &[fact.to_passage()],
             message: &fact.question,
         };
-        // A fixed nonce makes the test repeatable, and lets Ollama reuse the start of the prompt.
+        // The delimiters around untrusted text in the prompt contain a nonce. A fixed nonce makes the test repeatable,
+        // and lets Ollama reuse its cache for the start of the prompt.
         let request = request::build(&model, &Estimate::default(), &Fences::new([7; 8]), &question);
         let request = request.ok_or_else(|| End::Refused("there is no room for an excerpt".into()))?;
         let mut answer = String::new();
@@ -133,13 +134,13 @@ mod tests {
 
     /// The prompt tells the model to use the passage's own words, so the passage itself must count as a correct answer.
     #[test]
-    fn quoting_the_passage_passes() {
+    fn quoting_source_passage_counts_as_correct_answer() {
         let facts = facts();
         let missed: Vec<&Fact> = facts.iter().filter(|fact| !fact.is_right(&fact.passage)).collect();
         assert!(facts.len() == 30 && missed.is_empty(), "{missed:?}");
     }
 
-    /// These are answers of `smollm2:1.7b`.
+    /// The model `smollm2:1.7b` actually gave these wrong answers.
     #[test]
     fn false_answers_are_scored_as_wrong() {
         let facts = facts();
@@ -155,7 +156,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn model_that_knows_nothing_fails() {
+    async fn model_without_correct_answers_fails_accuracy_test() {
         let fake = FakeOllama::start(answer("Good question.")).await.unwrap();
         let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
         let model =

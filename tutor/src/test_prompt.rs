@@ -15,15 +15,17 @@ question that helps the student to find the correction. Never write code, and ne
 student asks. Use two short sentences.";
 const EXPLAIN: &str = "Explain the mistake and how to correct it. Be brief.";
 
-/// The assignment, the test's output and the history are each limited to the prompt's budget divided by this number.
+/// The assignment's text, the test's output and the earlier messages may each fill at most `1 / BUDGET_DIVISOR` of the
+/// space in the prompt.
 const BUDGET_DIVISOR: usize = 6;
-/// An upper bound for the size of a fence's two lines, without its name.
+/// An upper bound on the size of the two delimiter lines around untrusted text in the prompt, not counting their label
+/// (such as "student's code").
 const FENCE_BYTES: usize = 64;
 
 /// A question about a failed test, with everything needed to build its prompt.
 #[derive(Debug, Clone, Copy)]
 pub struct TestPrompt<'a> {
-    /// The level of help.
+    /// How much the tutor may reveal, from a hint to a full explanation.
     pub level: Level,
     /// The assignment's text.
     pub assignment: &'a str,
@@ -50,8 +52,8 @@ impl TestPrompt<'_> {
         self.test.files.iter().map(|file| numbered(file, 1, usize::MAX)).collect()
     }
 
-    /// Builds the chat request. Long files are cut down to the lines around the one that the rules suspect. Returns
-    /// `None` if the student's words leave no room.
+    /// Builds the chat request. Long files are cut down to the lines around the one that the rule-based diagnosis
+    /// suspects. Returns `None` if the student's message is too long to fit in the prompt.
     pub fn build(&self, model: &Model, estimate: &Estimate) -> Option<Request> {
         let fences = Fences::fixed();
         let system = format!("{}\n{}", self.instructions(), fences.instruction());
@@ -106,9 +108,9 @@ mod tests {
     const MODEL: Model =
         Model { name: String::new(), context: 2_048, answer: 256, temperature: 0.2, threads: None, cloud: false };
 
-    /// Ollama only skips reading the part of a prompt that starts exactly like the previous one.
+    /// Ollama caches the previous prompt, but can reuse only the prefix that the next prompt shares with it.
     #[test]
-    fn follow_up_starts_like_first_prompt() {
+    fn follow_up_prompt_shares_prefix_with_first_prompt() {
         let test = TestQuestion::new("", "t", "Wrong.", &[SourceFile { name: "a.py".into(), text: "a = 1".into() }]);
         let start = |history: &[Turn], message: &str| {
             let prompt = TestPrompt { level: Level::Hint, assignment: "Task", test: &test, history, message };
@@ -119,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn long_file_keeps_lines_around_error() {
+    fn truncating_long_file_keeps_lines_around_error() {
         let code = format!("{}print(oops)\n{}", "a = 1\n".repeat(1_500), "b = 2\n".repeat(1_500));
         let files = [SourceFile { name: "a.py".into(), text: code }];
         let test = TestQuestion::new("", "t", "  File \"a.py\", line 1501\nNameError: name 'oops'", &files);

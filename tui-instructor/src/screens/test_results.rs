@@ -1,4 +1,4 @@
-//! The list of everybody's test results, and the screen for one of them.
+//! The list of all students' test results for an assignment, and the screen that shows one result in detail.
 
 use std::collections::HashMap;
 
@@ -46,7 +46,7 @@ impl Row {
         words::username(self.check.student.as_ref())
     }
 
-    /// Returns the score and the maximum, if the attempt was checked.
+    /// Returns the score and the maximum score, if the automatic tests have finished for this attempt.
     fn score(&self) -> Option<(i64, i64)> {
         let report = self.check.report.as_ref().filter(|_| self.check.state() == CheckState::Checked)?;
         Some((report.score, report.max_score))

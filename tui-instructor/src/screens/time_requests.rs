@@ -1,4 +1,4 @@
-//! The list of students' requests for an extension, and the form that decides one.
+//! The list of students' extension requests, and the form for granting or declining a request.
 
 use lectern_cli::section::{InSection, Section};
 use lectern_cli::text::span;

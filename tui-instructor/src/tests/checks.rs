@@ -14,7 +14,7 @@ fn actions(changes: &[Change]) -> Vec<RerunAction> {
 }
 
 #[test]
-fn results_show_latest_attempts() {
+fn result_list_shows_latest_attempts_by_default() {
     let (mut program, mut fake) = start_and_press("enter enter T enter");
     program.assert_shows("Full score: 1 of 2 students.");
     program.assert_shows("could not be checked: no python3");
@@ -38,7 +38,7 @@ fn rerun_is_previewed_before_it_is_applied() {
 }
 
 #[test]
-fn running_rerun_is_polled() {
+fn progress_of_unfinished_rerun_is_polled() {
     let (mut program, _) = start_and_press("enter enter T");
     program.keys("ctrl-t");
     let read = program.take(|effect| matches!(effect, Effect::Read(Read::Rerun(..)))).unwrap();
@@ -50,7 +50,7 @@ fn running_rerun_is_polled() {
 }
 
 #[test]
-fn outdated_rerun_is_replaced() {
+fn rerun_of_outdated_tests_is_dropped_and_restarted() {
     let (mut program, mut fake) = start_and_press("enter enter T");
     program.keys("ctrl-t");
     settle_altered(&mut program, &mut fake, |message| {
@@ -63,7 +63,7 @@ fn outdated_rerun_is_replaced() {
 }
 
 #[test]
-fn passages_are_side_by_side() {
+fn similar_passages_are_shown_side_by_side() {
     let (mut program, mut fake) = start_and_press("enter enter % ctrl-s");
     program.assert_shows("75 %");
     keys(&mut program, &mut fake, "enter");
@@ -76,10 +76,10 @@ fn passages_are_side_by_side() {
     assert!(case.body.starts_with("Same typo.") && case.visibility() == v1::ThreadVisibility::Private);
 }
 
-/// An export renames any existing result file. Exporting on refresh would therefore hide the result that the user has
-/// just produced.
+/// Exporting submissions for the similarity check renames any existing result file. If a refresh exported them again,
+/// it would hide the result that the user has just produced.
 #[test]
-fn refresh_does_not_export_again() {
+fn refreshing_similarity_screen_does_not_export_again() {
     let (mut program, mut fake) = start_and_press("enter enter %");
     program.keys("ctrl-s");
     settle_altered(&mut program, &mut fake, |message| {

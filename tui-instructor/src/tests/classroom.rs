@@ -1,4 +1,4 @@
-//! Tests for the section filter, attendance, the live view of a quiz, and submitting for a student.
+//! Tests for the section filter, attendance, the live view of a quiz, and submitting work on a student's behalf.
 
 use lectern_proto::v1::{self, Presence};
 use lectern_tui_kit::screen::Screen;
@@ -74,7 +74,7 @@ fn can_mark_attendance_while_save_is_pending() {
 }
 
 #[test]
-fn room_code_is_shown_without_names() {
+fn showing_room_code_hides_student_names() {
     let (mut program, mut fake) = open(AttendanceScreen::new);
     keys(&mut program, &mut fake, "v v K");
     assert!(matches!(fake.changes.last(), Some(Change::OpenRoomCode(request)) if request.section == "Lab 2"));
@@ -85,7 +85,7 @@ fn room_code_is_shown_without_names() {
 }
 
 #[test]
-fn live_view_counts_down_and_reloads() {
+fn live_quiz_screen_counts_down_and_reloads() {
     let (mut program, _) = open(LiveQuizScreen::new);
     program.assert_shows("1 under way, 1 finished, 1 not started");
     program.assert_shows("10:00");
@@ -97,7 +97,7 @@ fn live_view_counts_down_and_reloads() {
 }
 
 #[test]
-fn adds_time_for_the_shown_section() {
+fn extra_quiz_time_goes_to_selected_section() {
     let (mut program, mut fake) = open(LiveQuizScreen::new);
     keys(&mut program, &mut fake, "v T");
     program.type_text("10");
@@ -108,7 +108,7 @@ fn adds_time_for_the_shown_section() {
 }
 
 #[test]
-fn reopening_warns_about_visible_results() {
+fn reopening_quiz_attempt_warns_if_results_are_visible() {
     let (mut program, mut fake) = open(LiveQuizScreen::new);
     keys(&mut program, &mut fake, "j r");
     program.assert_shows("Results are already visible");
@@ -118,7 +118,7 @@ fn reopening_warns_about_visible_results() {
 }
 
 #[test]
-fn submits_files_for_a_student() {
+fn instructor_can_submit_files_for_student() {
     let (mut program, mut fake) = start_and_press("enter enter U");
     program.type_text("main.py");
     program.keys("tab tab");
@@ -129,7 +129,7 @@ fn submits_files_for_a_student() {
 }
 
 #[test]
-fn announcement_can_be_for_a_section() {
+fn announcement_can_be_limited_to_one_section() {
     let (mut program, mut fake) = start_and_press("enter 5 a alt-p");
     program.assert_shows("Only the section Section A sees it.");
     keys(&mut program, &mut fake, "alt-p");

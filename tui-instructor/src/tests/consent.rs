@@ -44,7 +44,7 @@ fn prompt_shows_grade_changes_before_saving() {
 }
 
 #[test]
-fn keys_confirm_decline_or_cancel_prompt() {
+fn prompt_can_be_confirmed_declined_or_cancelled() {
     for (question, key, expected) in [
         (Question::lower(3, impact()), "y", Ok(Answer::Yes)),
         (Question::lower(3, impact()), "n", Ok(Answer::No)),

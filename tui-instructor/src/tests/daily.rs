@@ -50,7 +50,7 @@ fn home_shows_tasks_and_charts() {
 }
 
 #[test]
-fn home_task_opens_its_screen() {
+fn choosing_task_on_home_screen_opens_it() {
     start_and_press("2 enter").0.assert_shows("I have the flu.");
     start_and_press("2 G enter").0.assert_shows("(to grade)");
     let (program, _) = start_and_press("3 j");
@@ -78,7 +78,7 @@ fn home_throttles_reloads_during_burst_of_submissions() {
 }
 
 #[test]
-fn types_scores_down_a_column() {
+fn scores_can_be_typed_into_successive_gradebook_cells() {
     let (_, fake) = start_and_press("enter 6 e 7 , 5 enter enter 9 tab 2 up");
     assert_eq!(typed_scores(&fake), [("ada", "hw1", 75_000), ("chen", "hw1", 9 * POINT), ("chen", "hw2", 2 * POINT)]);
 }
@@ -154,7 +154,7 @@ fn gradebook_filters_by_section_and_id() {
 }
 
 #[test]
-fn gives_extension_to_selected_students() {
+fn extension_is_given_to_all_selected_students() {
     let (_, fake) = start_and_press("enter 6 l space j space o 2 d tab f l u ctrl-s");
     let user = |change: &Change| match change {
         Change::PostponeDates(request) => format!("{} {}", request.user, request.seconds),
@@ -164,7 +164,7 @@ fn gives_extension_to_selected_students() {
 }
 
 #[test]
-fn moves_dates_of_selected_assignments() {
+fn dates_of_selected_assignments_can_be_moved_together() {
     let (_, fake) = start_and_press("enter space space > 7 ctrl-s");
     let due = |change: &Change| match change {
         Change::UpdateAssignment(request) => request.settings.as_ref().and_then(|it| it.due_at_ms).unwrap_or(0),
@@ -180,7 +180,7 @@ fn bulk_publish_skips_already_published_assignments() {
 }
 
 #[test]
-fn duplicate_suggests_next_unused_number() {
+fn duplicating_assignment_suggests_next_unused_number() {
     let (_, fake) = start_and_press("enter d tab tab ctrl-u 3 ctrl-s");
     let Some(Change::Duplicate(copies)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((&*copies.slug, &*copies.title, copies.count), ("hw3", "Homework 3: Minutes and change", 3));
@@ -208,7 +208,7 @@ fn can_excuse_work_due_before_student_joined() {
 }
 
 #[test]
-fn student_page_gives_extra_time() {
+fn extra_time_can_be_granted_from_student_page() {
     let (_, fake) = start_and_press("enter 6 I + 5 0 ctrl-s");
     let Some(Change::UpdateEnrollment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.user, request.extra_time_percent), ("ada", Some(50)));
@@ -221,7 +221,7 @@ fn submission_list_can_download_all_work() {
 }
 
 #[test]
-fn finder_opens_students_and_screens() {
+fn global_search_finds_students_and_screens() {
     for (query, expected) in [("s7001", "2 Questions"), ("late days", "Allowances in cs101")] {
         let (mut program, mut fake) = start_and_press(":");
         program.type_text(query);
@@ -231,7 +231,7 @@ fn finder_opens_students_and_screens() {
 }
 
 #[test]
-fn paper_exam_lists_students() {
+fn paper_exam_lists_students_despite_having_no_submissions() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     for key in ["enter", "enter", "enter"] {
@@ -288,7 +288,7 @@ fn common_keys_are_consistent_across_screens() {
 
 /// An existing key bindings file may use keys that have since become the defaults of other actions.
 #[test]
-fn keys_file_of_last_release_still_loads() {
+fn key_bindings_from_previous_release_still_load() {
     let file = "[gradebook]\nexport = ['e']\ncurve = ['x']\n[assignments]\ndelete = ['d']\n[home]\ncalendar = ['1']";
     assert!(Keymap::new(SCOPES, file).is_ok());
 }
@@ -321,7 +321,8 @@ fn assignment_stays_selected_when_columns_shift() {
     assert_eq!(typed_scores(&fake), [("ada", "hw2", 2 * POINT)]);
 }
 
-/// If only one of the two were reloaded, the counts in a course's row could disagree with the task list.
+/// The home screen shows both courses and tasks. If it reloaded only one of these lists, the counts in a course's row
+/// could disagree with the task list.
 #[test]
 fn home_reloads_courses_and_tasks_together() {
     let (mut program, mut fake) = start_and_press("");

@@ -49,7 +49,7 @@ fn gradebook_shows_final_grade_once_nothing_is_due() {
 }
 
 #[test]
-fn shows_long_warnings_in_full() {
+fn long_warnings_can_be_shown_in_full() {
     start_and_press("enter 6 T").0.assert_hides("instead of");
     start_and_press("enter 6 T w").0.assert_shows("instead of");
 }

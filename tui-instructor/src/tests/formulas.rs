@@ -1,4 +1,5 @@
-//! Tests of the screens for calculated gradebook columns, the table of result rules, and admission lists.
+//! Tests of the screens that use formulas: calculated gradebook columns, the rules that decide a course result, and
+//! admission lists (who meets an assignment's prerequisite).
 
 use lectern_proto::{POINT, v1};
 
@@ -12,7 +13,7 @@ fn saved_policy(fake: &Fake) -> v1::GradingPolicy {
 }
 
 #[test]
-fn form_marks_syntax_error() {
+fn syntax_error_in_formula_is_highlighted() {
     let (mut program, mut fake) = start_and_press("enter 6 = a x tab");
     program.type_text("max(hw1 hw2)");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -55,7 +56,7 @@ fn gradebook_shows_calculated_columns() {
 }
 
 #[test]
-fn explanation_switches_to_student_view() {
+fn grade_explanation_can_switch_to_student_view() {
     let (mut program, mut fake) = start_and_press("enter 6 W");
     program.assert_shows("met     percent(exam) is 55 (at least 40 needed)");
     keys(&mut program, &mut fake, "v");
@@ -64,7 +65,7 @@ fn explanation_switches_to_student_view() {
 }
 
 #[test]
-fn admission_list_says_what_is_missing() {
+fn admission_list_shows_unmet_prerequisite() {
     let (mut program, mut fake) = start_and_press("enter A");
     program.assert_shows("This assignment has no prerequisite.");
     program.keys("ctrl-r");

@@ -1,4 +1,4 @@
-//! Tests for late rules, allowances and extensions.
+//! Tests for late-work rules, allowances (such as three late days per student) and extensions.
 
 use lectern_proto::v1;
 
@@ -6,7 +6,7 @@ use super::{keys, start_and_press};
 use crate::effects::Change;
 
 #[test]
-fn sets_late_rule_for_assignment_group() {
+fn late_rule_can_be_set_for_assignment_group() {
     let (mut program, mut fake) = start_and_press("enter L j");
     program.assert_shows("as in the course");
     keys(&mut program, &mut fake, "enter ctrl-u");
@@ -23,7 +23,7 @@ fn sets_late_rule_for_assignment_group() {
 }
 
 #[test]
-fn adds_retake_allowance_to_policy() {
+fn retake_allowance_can_be_added_to_grading_policy() {
     let (mut program, mut fake) = start_and_press("enter L S tab");
     program.type_text("retakes=2");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -33,7 +33,7 @@ fn adds_retake_allowance_to_policy() {
 }
 
 #[test]
-fn gives_student_more_late_days() {
+fn instructor_can_give_student_more_late_days() {
     let (mut program, mut fake) = start_and_press("enter L w");
     program.assert_shows("late-days 1 of 3");
     keys(&mut program, &mut fake, "a 2 ctrl-s");
@@ -42,7 +42,7 @@ fn gives_student_more_late_days() {
 }
 
 #[test]
-fn grants_shorter_extension_than_requested() {
+fn instructor_can_grant_shorter_extension_than_requested() {
     let (mut program, mut fake) = start_and_press("enter 7 E y");
     program.assert_shows("asks for 2 days more: I have the flu.");
     program.keys("ctrl-u");

@@ -11,14 +11,15 @@ const HOUR_MS: i64 = 60 * 60 * 1000;
 const DAY_MS: i64 = 24 * HOUR_MS;
 /// A certificate or token gets a warning if it expires within this time.
 const EXPIRY_WARNING_MS: i64 = 30 * DAY_MS;
-/// Replacing the CA takes planning, so its expiry is reported earlier.
+/// The CA's certificate gets a warning if it expires within this time. The warning comes earlier than for other
+/// certificates, because replacing the CA takes planning.
 const CA_WARNING_MS: i64 = 180 * DAY_MS;
 /// If the latest backup is older than this, a nightly backup was missed.
 const MAX_BACKUP_AGE_MS: i64 = 26 * HOUR_MS;
 /// A node can't be the leader if its clock differs from the other nodes' clocks by more than this.
 const MAX_CLOCK_OFFSET_SECONDS: f64 = 1.0;
-/// How far cluster time may be ahead of the leader's clock. A larger gap is reported, because the clock would take too
-/// long to catch up.
+/// How far the cluster's shared time may be ahead of the leader's system clock. A larger gap is reported, because the
+/// system clock would take too long to catch up.
 const MAX_TIME_AHEAD_MS: i64 = 60_000;
 
 /// Runs all checks.
@@ -73,7 +74,7 @@ impl Facts {
         self.cluster.nodes.values().filter(|node| node.reachable).map(|node| &node.status)
     }
 
-    /// Returns the certificates and backups of the nodes that report them.
+    /// Returns each node's id with the status of its certificates and backups. Skips nodes that don't report this.
     fn maintenance(&self) -> impl Iterator<Item = (u64, MaintenanceStatus)> {
         self.answers().filter_map(|node| Some((node.node_id, node.maintenance?)))
     }
@@ -360,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn each_fault_has_one_finding() {
+    fn each_fault_is_reported_exactly_once() {
         use Level::{Problem, Warning};
         type Fault = fn(&mut Facts);
         let faults: [(Fault, &str, Level, &str); 19] = [

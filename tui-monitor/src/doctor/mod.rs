@@ -1,6 +1,7 @@
 //! The `doctor` subcommand, which checks a cluster and names a remedy for each finding.
 //!
-//! This file gathers the facts and prints the report. `checks` judges the facts, without I/O.
+//! This file collects the cluster's status and prints the report. The `checks` module evaluates the status, without
+//! doing any I/O.
 
 mod checks;
 
@@ -16,16 +17,16 @@ use serde_json::{Value, json};
 
 /// How long a tutor may take to accept a connection.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
-/// The width that the report is wrapped to, and the indent of its texts.
+/// The report is wrapped at `WIDTH` columns. Messages and remedies are indented by `INDENT` columns.
 const WIDTH: usize = 80;
 const INDENT: usize = 22;
 
-/// What the doctor knows about a cluster.
+/// The information about a cluster that `doctor` collects before it runs its checks.
 struct Facts {
     cluster: Cluster,
     /// The tutors and runners, or the reason why they are unknown.
     workers: std::result::Result<ListWorkersResponse, String>,
-    /// Why connecting to a tutor failed, by username.
+    /// The connection error of each unreachable tutor, keyed by the username of the tutor's account.
     unreachable_tutors: BTreeMap<String, String>,
     now_ms: i64,
 }
@@ -54,11 +55,11 @@ struct Finding {
     check: &'static str,
     level: Level,
     message: String,
-    /// Empty if the level is `Ok`.
+    /// Advice on how to fix the issue. Empty if `level` is `Ok`.
     remedy: String,
 }
 
-/// Checks the cluster and prints the findings. Fails if any of them is a problem.
+/// Checks the cluster and prints the findings. Fails if any finding has `Level::Problem`; warnings alone don't fail.
 pub async fn run(session: &Session) -> Result<()> {
     let cluster = Cluster::fetch(session.client()).await.map_err(|error| {
         let advice = "on a node, `systemctl status lectern` shows whether it runs, and `journalctl -u lectern` why not";

@@ -1,4 +1,4 @@
-//! The framed timeline of all nodes' roles.
+//! The pane that shows each node's Raft role over time.
 
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;

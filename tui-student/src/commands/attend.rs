@@ -1,4 +1,4 @@
-//! The `attend` subcommand, which checks in with a room code.
+//! The `attend` subcommand, which records the student's attendance using the code that the staff show in class.
 
 use lectern_cli::{Result, Session, attendance, text};
 use lectern_proto::v1;

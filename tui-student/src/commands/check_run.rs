@@ -17,7 +17,7 @@ use super::piped::{Content, Piped};
 use super::submit::content_root;
 use crate::cli::RunArgs;
 
-/// The name of the file through which a submission's text is passed to the tests.
+/// If a student submits text instead of files, the tests receive the text in a file with this name.
 const TEXT_FILE: &str = "submission.txt";
 
 pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
@@ -51,7 +51,8 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
                 note(&format!("Not run on this machine: {}.", problem.trim_end_matches('.')), session);
                 return run_remotely(&remote, files.len(), &args, session).await;
             }
-            // No runner is installed on this machine. Return the server's error, which is more useful to the student.
+            // The tests can't run on the server or locally. The local error only says that `lectern-runner` isn't
+            // installed, so return the server's error, which is more useful to the student.
             Err(error) if problem.contains(lectern_cli::runner::NOT_INSTALLED) => return Err(error),
             Err(error) => note(&format!("The tests can't run on the server: {error}."), session),
         }
@@ -69,7 +70,7 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
     }
 }
 
-/// Sends the files to a runner and prints the result. Ctrl-C deletes the run.
+/// Sends the files to the server for testing and prints the result. Ctrl-C cancels the run and deletes it.
 async fn run_remotely(remote: &RemoteRun, files: usize, args: &RunArgs, session: &Session) -> Result<()> {
     let files = text::count(files, "file", "files");
     note(&format!("Sending {files} to the server for testing.\n{}", remote_tests::PRIVACY), session);
@@ -91,7 +92,7 @@ async fn run_remotely(remote: &RemoteRun, files: usize, args: &RunArgs, session:
     show(&run.check.unwrap_or_default(), quota, &closing, args, session)
 }
 
-/// Prints a result. Fails if the tests didn't run, or with `--exit-code` if one of them failed.
+/// Prints the test results. Returns an error if the tests didn't run, or if a test failed and `--exit-code` was given.
 fn show(found: &v1::Check, quota: Value, closing: &str, args: &RunArgs, session: &Session) -> Result<()> {
     let mut value = json!({ "check": check::to_json(found) });
     if !quota.is_null() {
@@ -117,7 +118,8 @@ fn note(message: &str, session: &Session) {
     }
 }
 
-/// Reads the work from standard input, as `submit` does. The files exist until the returned input is dropped.
+/// Reads the student's work from standard input, as `submit` does. The work is stored in temporary files, which exist
+/// until the returned `Piped` is dropped.
 async fn read_work(args: &RunArgs, session: &Session) -> Result<(AssignmentRef, Vec<LocalFile>, Piped)> {
     let named = args.assignment.clone().ok_or_else(|| Error::usage("name the assignment, such as cs101/hw3"))?;
     if std::io::stdin().is_terminal() {

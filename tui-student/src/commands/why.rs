@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chooses_failed_test_by_part_of_name() {
+    fn failed_test_can_be_chosen_by_partial_name() {
         let test = |name: &str, passed| v1::TestResult { name: name.into(), passed, ..Default::default() };
         let tests = vec![test("change: one", true), test("minutes", false), test("change: two", false)];
         let report = v1::CheckReport { tests, ..Default::default() };

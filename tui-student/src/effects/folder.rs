@@ -19,9 +19,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The delay between scans is at least the last scan's duration times this factor. This limits the CPU time spent on a
 /// large folder.
 const POLL_BACKOFF: u32 = 20;
-/// How long a folder must stay unchanged after a change. Editors save a file in several steps.
+/// A change is reported only once the folder has stayed the same for this long, because editors save a file in several
+/// steps.
 const SETTLE_TIME: Duration = Duration::from_millis(50);
-/// Larger files are not read for display.
+/// The maximum size of a file that is read for display.
 const MAX_SHOWN_BYTES: u64 = 4 << 20;
 
 /// A file in a working folder.
@@ -35,8 +36,8 @@ pub struct WorkFile {
     pub modified: SystemTime,
 }
 
-/// Creates a working folder in the current directory. It gets the files of the latest attempt, and the starter files
-/// that the attempt lacks. No existing file is replaced.
+/// Creates a working folder in the current directory. Downloads the files of the student's latest attempt into it, plus
+/// any starter files that the attempt lacks. No existing file is replaced.
 pub(super) async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
     let details = assignment::get(assignment_ref, session).await?;
     let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
@@ -70,7 +71,7 @@ pub(super) async fn watch(path: &Path, known: Option<Vec<WorkFile>>) -> Result<V
     }
 }
 
-/// Lists the student's files by name, without junk and editors' temporary files.
+/// Lists the student's files, sorted by name. Skips generated junk files and editors' temporary files.
 fn list(path: &Path) -> Result<Vec<WorkFile>> {
     let found = walk_directory(path)?.files;
     let junk = folder::find_junk(found.iter().map(|file| &*file.name));
@@ -84,7 +85,8 @@ fn list(path: &Path) -> Result<Vec<WorkFile>> {
     Ok(files)
 }
 
-/// Returns the files that would be submitted from a working folder, and whether they go as a directory.
+/// Returns the files that would be submitted from a working folder, and whether they would be submitted as one
+/// directory rather than as separate files.
 async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<LocalFile>, bool)> {
     let (path, assignment_ref) = (path.to_owned(), assignment_ref.clone());
     in_background(move || {
@@ -130,7 +132,7 @@ pub(super) async fn test(
     run.result().await
 }
 
-/// Runs the public tests on a working folder, on one of the cluster's runners.
+/// Sends a working folder's files to the cluster, which runs the public tests on them.
 pub(super) async fn test_remotely(
     path: &Path,
     assignment_ref: &AssignmentRef,
@@ -149,7 +151,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn watch_ignores_temporary_editor_files() {
+    async fn folder_watcher_ignores_temporary_editor_files() {
         let dir = tempfile::tempdir().unwrap();
         let write = |name: &str, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
         write("main.py", "1");

@@ -1,4 +1,4 @@
-//! The form that checks in to a lecture or lab with a room code.
+//! The form in which a student records their attendance at a lecture or lab, by entering the code shown in the room.
 
 use lectern_cli::attendance;
 use lectern_proto::v1;
@@ -33,7 +33,7 @@ impl Default for AttendScreen {
 impl AttendScreen {
     fn send(&mut self, cx: &mut Cx<'_, Student>) {
         let code: String = self.form.text("code").chars().filter(char::is_ascii_digit).collect();
-        // The server throttles wrong codes, so catch a missing digit here.
+        // The server rate-limits wrong codes, so don't waste a try on a code of the wrong length.
         if code.len() != 6 {
             self.form.set_error("code", "A room code has six digits.");
             return;

@@ -24,7 +24,8 @@ pub fn split_at(area: Rect, width: u16) -> (Rect, Rect) {
 pub fn stack(area: Rect, needed: &[u16], main: usize) -> Vec<Rect> {
     let mut spare = area.height.saturating_sub(needed.get(main).copied().unwrap_or(0)).max(area.height / 2);
     let mut heights = vec![0; needed.len()];
-    // Allocate rows to the shortest panels first, so that taller panels can use what is left of their shares.
+    // Each panel may take an equal share of the spare rows. Serve the shortest panels first, so that the rows they
+    // don't need go to the taller ones.
     let mut others: Vec<usize> = (0..needed.len()).filter(|at| *at != main).collect();
     others.sort_by_key(|at| needed[*at]);
     for (done, at) in others.iter().enumerate() {

@@ -74,7 +74,8 @@ impl MoreTimeScreen {
     }
 }
 
-/// Describes the student's open or declined request, for the header of an assignment.
+/// Describes the student's extension request for the assignment's header. Returns `None` if there is no request, or if
+/// it was withdrawn, or granted without a message from the instructor.
 pub fn request_status(assignment: &v1::Assignment) -> Option<String> {
     let request = assignment.late_terms.as_ref()?.request.as_ref()?;
     let is_news = match request.state() {

@@ -23,7 +23,7 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 
-/// A file of an attempt or a grade, or an attempt's text.
+/// A document to display: a submitted file or text, a file attached to a grade, or a local file.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Document {
     /// The text of an attempt.
@@ -47,7 +47,7 @@ impl Document {
         Self::File(file.clone(), comments_on(submission, &file.file_id))
     }
 
-    /// Returns the file's name, or `text`.
+    /// Returns the file's name, or the word "text" for a text submission.
     pub fn name(&self) -> String {
         match self {
             Self::Text(_) => "text".into(),
@@ -70,11 +70,11 @@ impl Document {
     }
 }
 
-/// The rows of a document at one width.
+/// A document's screen rows, cached for one width and theme.
 struct Rows {
     key: (u16, Theme),
     lines: Vec<Line<'static>>,
-    /// The first row of each comment.
+    /// The index in `lines` at which each comment starts.
     comments: Vec<usize>,
 }
 
@@ -92,7 +92,7 @@ pub struct SourceView {
 }
 
 impl SourceView {
-    /// Shows a document from its first comment. Does nothing if the document is already shown.
+    /// Shows a document, scrolled to its first comment. Does nothing if the document is already shown.
     pub fn show(&mut self, document: &Document, cx: &mut Cx<'_, Student>) {
         if self.document.as_ref() == Some(document) && self.source.failure().is_none() {
             return;
@@ -128,7 +128,7 @@ impl SourceView {
         true
     }
 
-    /// Makes the comment at this index the current one, or the last comment if there are fewer.
+    /// Jumps to the comment at `index`, or to the last comment if `index` is out of range.
     pub fn go_to_comment(&mut self, index: usize) {
         self.comment = index.min(self.document.as_ref().map_or(0, Document::comment_count).saturating_sub(1));
         self.reveals_comment.set(true);

@@ -1,4 +1,4 @@
-//! Tests for the grade screen's code review.
+//! Tests for the grade screen, which shows the grader's comments in the student's code.
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
@@ -53,7 +53,7 @@ fn open_feedback(ctx: RenderContext) -> Harness<Student> {
 }
 
 #[test]
-fn review_renders() {
+fn feedback_screen_matches_snapshot() {
     snapshot("feedback", open_feedback);
     check_picture(docs(), "feedback", |ctx| {
         let mut harness = open_feedback(ctx);

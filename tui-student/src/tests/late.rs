@@ -45,14 +45,14 @@ fn late_submission_prompt_mentions_teammate() {
 }
 
 #[test]
-fn late_quiz_shows_its_cost() {
+fn overdue_quiz_shows_cost_in_late_days() {
     let mut harness = open(QuizScreen::new(sample_assignment()));
     settle(&mut harness, NOW_MS - HOUR_MS);
     harness.assert_shows("Finishing now uses 1 late day");
 }
 
 #[test]
-fn asks_for_extension() {
+fn student_can_request_extension_only_before_due_date() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness, NOW_MS - HOUR_MS);
     harness.keys("m");

@@ -1,4 +1,4 @@
-//! Tests the pictures and links of the reader.
+//! Tests for pictures and links in the reader, the screen that displays course materials.
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
@@ -49,7 +49,7 @@ fn formula_may_cross_a_page_break() {
 }
 
 #[test]
-fn link_opens_material_at_its_page() {
+fn hyperlink_opens_material_at_linked_page() {
     let mut harness = read(&["See [the notes](../week2/sorting.pdf#page=2)."]);
     harness.assert_shows("See the notes.");
     harness.keys("u enter");
@@ -90,7 +90,7 @@ fn long_text_shows_scroll_marker() {
 }
 
 #[test]
-fn preview_catches_up_with_selection() {
+fn preview_loads_latest_selection_after_slow_response() {
     let mut harness = open(material::MaterialsScreen::new("cs101", &crate::actions::MATERIALS_SCOPE));
     harness.size = (120, 30);
     let mut requested = Vec::new();
@@ -118,7 +118,7 @@ fn preview_catches_up_with_selection() {
 }
 
 #[test]
-fn guide_shows_reader() {
+fn reader_screenshot_in_docs_is_current() {
     let notes = r"# Merge sort
 ## Cost
 A list of $n = 2^k$ items is halved $k$ times, so sorting it takes at most $n \cdot k$ comparisons.

@@ -1,4 +1,4 @@
-//! Tests for the workbench, and its sample data.
+//! Tests and sample data for the workbench, the screen on which students run tests and read the results.
 
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
@@ -37,7 +37,7 @@ pub fn folder() -> PathBuf {
     "/home/zoe/hw2".into()
 }
 
-/// Returns the folder's files after this many saves.
+/// Returns the working folder's file list after the student has saved `saves` times. Only the modification time varies.
 pub fn files(saves: u64) -> Vec<WorkFile> {
     vec![WorkFile { name: "sort.py".into(), size: 212, modified: SystemTime::UNIX_EPOCH + Duration::from_secs(saves) }]
 }
@@ -79,7 +79,7 @@ fn open_assignment(ctx: RenderContext) -> Harness<Student> {
     harness
 }
 
-/// Starts the work from the assignment screen, and lets the tests run once.
+/// Opens the workbench from the assignment screen with a working folder, and lets the tests run once.
 fn start(ctx: RenderContext) -> Harness<Student> {
     let mut harness = open_assignment(ctx);
     harness.keys("b");
@@ -103,7 +103,7 @@ fn save_file(harness: &mut Harness<Student>, saves: u64) {
 }
 
 #[test]
-fn workbench_renders() {
+fn workbench_screen_matches_snapshot() {
     snapshot("workbench", start);
     check_picture(docs(), "workbench", |ctx| {
         let mut harness = start(ctx);
@@ -113,7 +113,7 @@ fn workbench_renders() {
 }
 
 #[test]
-fn code_is_sent_only_after_confirmation() {
+fn code_is_sent_to_tutor_only_after_confirmation() {
     let is_question = |effect: &Effect| matches!(effect, Effect::AskAboutTest { .. });
     let mut harness = start(dark());
     harness.keys("j a");
@@ -130,7 +130,7 @@ fn code_is_sent_only_after_confirmation() {
 }
 
 #[test]
-fn saves_during_run_cause_one_more_run() {
+fn saving_repeatedly_during_test_run_queues_one_rerun() {
     let mut harness = start(dark());
     for saves in 1..=3 {
         save_file(&mut harness, saves);
@@ -142,7 +142,7 @@ fn saves_during_run_cause_one_more_run() {
 }
 
 #[test]
-fn selection_moves_to_next_failure() {
+fn fixing_selected_test_selects_next_failed_test() {
     let mut harness = start(dark());
     harness.assert_shows("2 equal keys");
     save_file(&mut harness, 1);
@@ -176,7 +176,7 @@ fn shows_submitted_results_if_sandbox_is_missing() {
 }
 
 #[test]
-fn first_run_on_server_needs_consent() {
+fn first_test_run_on_server_needs_confirmation() {
     let is_remote = |effect: &Effect| matches!(effect, Effect::Read(Read::RemoteTests(..)));
     let save = |harness: &mut Harness<Student>, saves: u64| {
         save_file(harness, saves);
@@ -200,7 +200,7 @@ fn first_run_on_server_needs_consent() {
 }
 
 #[test]
-fn setup_script_needs_consent() {
+fn setup_script_runs_only_after_confirmation() {
     let mut harness = start(dark());
     save_file(&mut harness, 1);
     let run = harness.take(is_run).unwrap();
@@ -211,7 +211,7 @@ fn setup_script_needs_consent() {
 }
 
 #[test]
-fn submits_folder() {
+fn working_folder_can_be_submitted_from_workbench() {
     let mut harness = start(dark());
     harness.keys("ctrl-s");
     harness.settle(answer);

@@ -7,12 +7,12 @@
 /// Words that show that a conversation is about a program. They include common file extensions.
 const PROGRAMMING_SIGNS: &[&str] =
     &["```", "program", "python", "def ", ".py", ".c`", ".c ", ".cpp", ".java", ".js", ".rs", ".hs", ".sql"];
-/// Together with one of `UNITS`, these words ask for code, as in "write a function".
+/// Verbs that ask for code when a noun from `UNITS` follows, as in "write a function".
 const REQUESTS: &[&str] = &["write", "implement"];
 const UNITS: &[&str] = &["function", "functions", "method", "methods", "class", "script", "query", "code"];
 /// The extensions of source files.
 const SOURCE_EXTENSIONS: &str = "c cc cpp cs go h hs ipynb java js kt m ml php py r rb rkt rs scala sh sql swift ts";
-/// Words that start a statement if they start a line in lowercase.
+/// A line that starts with one of these words, in lowercase, is treated as a statement of code.
 const KEYWORDS: &[&str] =
     &["break", "continue", "def", "elif", "else", "for", "from", "if", "import", "print", "return", "while"];
 /// English words that aren't treated as operands. They often surround an operator in prose, as in "use the + operator".
@@ -38,7 +38,7 @@ const PROSE_WORDS: &[&str] = &[
     "with",
 ];
 
-/// A word, a number or a single sign.
+/// A word, a number, or a symbol such as `+` or `(`.
 #[derive(Clone, Copy, Debug)]
 struct Token<'a> {
     text: &'a str,
@@ -62,7 +62,8 @@ impl Token<'_> {
     }
 }
 
-/// Returns true if a conversation is about a program. In other subjects, formulas must not count as code.
+/// Returns true if a conversation is about programming. In other subjects, a formula such as `y = 2 * x` must not be
+/// mistaken for code.
 pub(super) fn is_about_programs(conversation: &str) -> bool {
     let lower = conversation.to_lowercase();
     let words: Vec<&str> = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).collect();
@@ -77,7 +78,8 @@ pub fn is_source_extension(extension: &str) -> bool {
     SOURCE_EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension.trim_start_matches('.')))
 }
 
-/// Returns true if `prose`, which is outside code blocks, has code that isn't in `known`.
+/// Returns true if `prose` (text outside code blocks) contains code that doesn't occur in `known`, the text that the
+/// student already has.
 pub(super) fn has_new_code(prose: &str, known: &str) -> bool {
     let known = normalise(&tokens(known));
     let is_new = |code: &[Token<'_>]| {
@@ -188,7 +190,7 @@ mod tests {
     const KNOWN: &str = "minutes.py\nm = int(input(\"Minutes: \"))\nh = m // 60\nprint(d, \"d\", h)\nUse `//` and `%`.";
 
     #[test]
-    fn allows_own_code_and_plain_english() {
+    fn students_own_code_and_plain_english_are_allowed() {
         for sentence in [
             "Look at line 2 of `minutes.py`: what does `h = m // 60` count?",
             "Your line h = m//60 counts all hours, and `int(input('Minutes: '))` is fine.",
@@ -201,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn finds_new_code_in_any_form() {
+    fn new_code_is_detected_regardless_of_formatting() {
         for sentence in [
             "Write `h = m // 60 % 24`.",
             "Write h = m // 60 % 24 there.",
@@ -224,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn recognises_programming_tasks() {
+    fn programming_tasks_are_distinguished_from_maths_tasks() {
         assert!(is_about_programs("Write a recursive function that reverses a list."));
         assert!(!is_about_programs("Where is the function increasing? Write your answer."));
         assert!(is_source_extension("PY") && !is_source_extension("pdf"));

@@ -10,11 +10,11 @@ use lectern_search::{content_words, stemmed};
 use super::asker::QuestionContext;
 use super::dates;
 
-/// The keywords allowed in a question about the agenda. A question with any other keyword is about something else.
+/// A question is treated as asking for the student's agenda only if all of its keywords are in this list.
 const AGENDA_WORDS: &str = "agenda announced announcements assignments class coming course deadlines doing done due \
                             finish hand happening homework hw left list missed new news next plan quiz quizzes read \
                             remaining schedule still submit tasks today todo tomorrow tonight turn up week weekend";
-/// The maximum number of entries in each list.
+/// The maximum number of entries in each list of an answer, such as "Due this week" or "Overdue".
 const MAX_ENTRIES: usize = 10;
 
 /// Answers a question that only asks about today, tomorrow, this week or next week. Returns `None` for any other.
@@ -53,7 +53,8 @@ pub(super) fn answer(asked: &QuestionContext) -> Option<String> {
     Some(paragraphs.join("\n\n"))
 }
 
-/// Returns the name and the days of the period that a question names. Weeks begin on Monday.
+/// Finds the period that a question mentions, such as "next week", and returns its name and dates. Weeks begin on
+/// Monday.
 fn period(stems: &[String], today: Date) -> Option<(&'static str, RangeInclusive<Date>)> {
     let has = |phrase: &str| {
         let phrase = stemmed(phrase);
@@ -91,7 +92,7 @@ mod tests {
     use super::super::dates::tests::{DAY, work};
     use super::*;
 
-    /// Asks on Tuesday, 6 January 1970.
+    /// Returns the answer to `question` in a sample course, as if today were Tuesday, 6 January 1970.
     fn ask(question: &str) -> Option<String> {
         let mut overdue = work("hw0", "Zero", 3);
         overdue.mine.as_mut().expect("the assignment has student data").missing = true;
@@ -109,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_work_due_this_week() {
+    fn agenda_shows_work_due_this_week() {
         let text = ask("what do i have to do this week?").expect("an agenda");
         for part in ["Due this week:\n\n- **One**", "After that:\n\n- **Two**", "Overdue:\n\n- **Zero**", "- New room"]
         {
@@ -119,13 +120,13 @@ mod tests {
     }
 
     #[test]
-    fn lists_work_due_tomorrow_or_next_week() {
+    fn agenda_shows_work_due_tomorrow_or_next_week() {
         assert!(ask("anything due next week").expect("an agenda").starts_with("Due next week:\n\n- **Two**"));
         assert!(ask("homework for tomorrow?").expect("an agenda").starts_with("Nothing is due tomorrow."));
     }
 
     #[test]
-    fn ignores_other_questions() {
+    fn unrelated_questions_are_not_answered_with_agenda() {
         for question in ["is there a lab this week", "how does a week work", "when is hw2 due", "get today's date"] {
             assert_eq!(ask(question), None, "{question}");
         }

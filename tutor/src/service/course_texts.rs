@@ -1,4 +1,5 @@
-//! The searchable texts of a course other than its materials.
+//! The texts that the tutor searches besides a course's materials: the syllabus, assignment descriptions, announcements
+//! and staff answers.
 
 use lectern_client::v1;
 use lectern_search::{Page, Section};
@@ -6,14 +7,14 @@ use lectern_search::{Page, Section};
 use super::dates;
 use crate::sections;
 
-/// The prefixes of ids in the index.
+/// A text's id in the search index starts with a prefix that says what kind of text it is.
 const ASSIGNMENT_PREFIX: &str = "assignment ";
 const STAFF_ANSWER_PREFIX: &str = "thread ";
 
 /// The syllabus, an assignment's description, an announcement or a staff answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct CourseText {
-    /// The text's id in the index.
+    /// The text's id in the search index.
     pub id: String,
     /// The name under which the text is cited.
     pub title: String,
@@ -24,7 +25,7 @@ pub(super) struct CourseText {
     pub question: Option<String>,
 }
 
-/// Returns true if the id in the index belongs to a staff answer.
+/// Returns true if `id`, an id from the search index, belongs to a staff answer.
 pub(super) fn is_staff_answer(id: &str) -> bool {
     id.starts_with(STAFF_ANSWER_PREFIX)
 }
@@ -45,14 +46,14 @@ impl CourseText {
         std::iter::once(syllabus).chain(assignments.iter().map(assignment)).collect()
     }
 
-    /// Converts an announcement. Its date is part of its name, because announcements go out of date.
+    /// Converts an announcement to a searchable text. It is cited with its date, because announcements go out of date.
     pub fn announcement(course: &v1::Course, announcement: &v1::Announcement) -> CourseText {
         let day = dates::day(announcement.created_at_ms, &dates::zone(&course.time_zone));
         let text = format!("# {}\n\n{}", announcement.title, announcement.body);
         Self::new(format!("announcement {}", announcement.announcement_id), format!("Announcement of {day}"), text)
     }
 
-    /// Converts an answer from a public thread that the staff either wrote or endorsed.
+    /// Converts an answer in a public thread to a searchable text. The answer was written or endorsed by the staff.
     pub fn staff_answer(course: &v1::Course, answer: v1::StaffAnswer) -> CourseText {
         CourseText {
             id: format!("{STAFF_ANSWER_PREFIX}{} {}", course.course_id, answer.number),

@@ -21,11 +21,12 @@ use crate::test_prompt::TestPrompt;
 
 /// The note appended to a rule-based diagnosis if the language model added nothing.
 const RULES_NOTE: &str = "*This comes from fixed rules, not from the AI tutor.*";
-/// Starts the answer to a follow-up question, if the course is searched because no model has answered.
+/// The first sentence of the reply when the language model didn't answer a follow-up question, and the tutor searched
+/// the course instead.
 pub(super) const FOLLOW_UP_NOTE: &str =
     "The tutor can't say more about your code without its language model, so it searched the course for your words.";
 
-/// The part of a thread that is about its latest failed test.
+/// The part of a discussion thread that starts at the student's latest question about a failed test.
 #[derive(Debug, PartialEq)]
 pub(super) struct TestThread {
     test: TestQuestion,
@@ -65,7 +66,7 @@ impl TestThread {
         let by_rules = if self.history.is_empty() { format!("{}\n\n", self.test.diagnose()) } else { String::new() };
         if !by_rules.is_empty() {
             let piece = v1::ask_event::Event::Piece(v1::AnswerPiece { text: by_rules.clone(), unverified: false });
-            // If the student has disconnected, the caller drops this future.
+            // Ignore a send error. It means that the student has disconnected, and the caller then drops this future.
             let _ = out.send(Ok(v1::AskEvent { event: Some(piece) }));
         }
         let assignment = asked.assignment_text().unwrap_or_default();
@@ -99,7 +100,8 @@ impl TestThread {
     }
 }
 
-/// Builds the leak check. The model may repeat the student's code, its line numbers and the test's output.
+/// Builds the check that stops the model from giving away the solution. The model may still repeat the student's own
+/// code, its line numbers and the test's output.
 fn guard(prompt: &TestPrompt<'_>, fingerprint: Fingerprint) -> Guard {
     let known = [Turn::Student(prompt.test.to_string()), Turn::Student(prompt.numbered_code())];
     let (task, message) = (prompt.assignment, prompt.message);
@@ -121,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn follow_up_keeps_code_and_test() {
+    fn follow_up_question_reuses_original_code_and_test() {
         let history = vec![Turn::Student(question().to_string()), Turn::Tutor("Look at line 2.".into())];
         let thread = TestThread::find(&QuestionContext { history, text: "How?".into(), ..empty_question() }).unwrap();
         assert_eq!((thread.test, thread.history.len(), &*thread.message), (question(), 2, "How?"));
@@ -129,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn new_code_is_withheld_until_work_is_over() {
+    fn new_code_is_allowed_only_in_full_explanations() {
         let test = question();
         for level in Level::ALL {
             let prompt = TestPrompt { level, assignment: "", test: &test, history: &[], message: "Fix it." };

@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn reports_course_grade() {
+    fn general_grade_question_gets_course_grade() {
         let expected = format!(
             "Your current grade is **80 %**. With all ungraded work counted as 0, it is 40 %.\n\n\
              - Homework 1: 8 of 10 points\n\n{FOOTER}"
@@ -114,13 +114,13 @@ mod tests {
     }
 
     #[test]
-    fn reports_grade_of_named_assignment() {
+    fn question_naming_assignment_gets_its_grade() {
         assert!(ask("what did i get on hw1").expect("a grade").starts_with("- Homework 1: 8 of 10 points\n\n"));
         assert!(ask("my score for homework 2").expect("a grade").starts_with("- Homework 2: no grade is posted"));
     }
 
     #[test]
-    fn ignores_other_questions() {
+    fn unrelated_questions_are_not_answered_with_grades() {
         for question in [
             "how is my grade calculated",
             "how many points do I need to pass",

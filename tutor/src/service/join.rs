@@ -60,7 +60,8 @@ impl Join {
         Ok(self.config.exists().then(|| Config::load(&self.config)).transpose()?)
     }
 
-    /// Returns the files that an existing configuration names, or else the default ones.
+    /// Returns the paths of the credential files from the existing configuration, or the default paths if there is no
+    /// configuration yet.
     fn credentials(&self) -> Result<Credentials> {
         let file = |name| self.folder.join(name);
         match self.existing_config()? {
@@ -138,8 +139,8 @@ impl Installer for Join {
     }
 }
 
-/// Returns the text printed before the commands that test the model. The wording depends on whether the test is
-/// required, which may not be so in a configuration from an earlier release.
+/// Returns the sentence that introduces the commands for testing the language model. The wording depends on whether the
+/// model must pass the test before it may answer. A configuration from an earlier release may not require that.
 fn test_advice(require_test: Option<bool>) -> &'static str {
     if require_test == Some(true) {
         "It only quotes the course unless its model has passed a test"
@@ -170,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mentions_quoting_only_if_test_is_required() {
+    fn advice_mentions_quoting_only_if_model_test_required() {
         let mentions = [Some(true), Some(false), None].map(|required| test_advice(required).contains("quotes"));
         assert_eq!(mentions, [true, false, false]);
     }

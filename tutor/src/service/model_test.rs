@@ -15,7 +15,7 @@ use crate::answer::{Admission, Tutor};
 use crate::client::Client as Ollama;
 use crate::facts::Score;
 
-/// How often the tutor looks for a new result or a new version of the model.
+/// How often the tutor checks for a new accuracy test result or a new version of the language model.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// How many times to try listing Ollama's models at startup, one second apart. Ollama may still be starting too.
 const STARTUP_TRIES: u32 = 5;
@@ -25,21 +25,21 @@ fn read(path: &Path) -> BTreeMap<String, Score> {
     fs::read(path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
 }
 
-/// Returns the saved result of the model with this digest.
+/// Returns the saved accuracy test result of the model with this digest.
 pub(super) fn saved_score(config: &Config, digest: &str) -> Option<Score> {
     read(&config.model_tests).remove(digest)
 }
 
-/// Saves a model's result, and keeps those of other models.
+/// Saves a model's accuracy test result. The results of other models are kept.
 pub(super) fn save_score(config: &Config, digest: &str, score: &Score) -> io::Result<()> {
     let mut scores = read(&config.model_tests);
     scores.insert(digest.into(), score.clone());
     lectern_atomic_file::write(&config.model_tests, &serde_json::to_vec_pretty(&scores)?, 0o644)?;
-    // `doctor` usually runs as root, whose umask could hide the file from the tutor's user.
+    // `doctor` usually runs as root, whose umask could make the file unreadable for the account that runs the tutor.
     fs::set_permissions(&config.model_tests, Permissions::from_mode(0o644))
 }
 
-/// Returns how the tutor may use a model with this result.
+/// Decides from a model's accuracy test result whether it may answer students. `score` is `None` for an untested model.
 pub(super) fn admission(config: &Config, score: Option<&Score>) -> Admission {
     match score {
         Some(score) if score.has_passed() => Admission::Answers,
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn explicitly_configured_model_need_not_pass_test() {
+    fn explicitly_configured_model_need_not_pass_accuracy_test() {
         use Admission::{Answers, AnswersWithWarning, QuoteOnly};
         let folder = tempfile::tempdir().unwrap();
         let passed = Score { asked: 30, misses: Vec::new() };

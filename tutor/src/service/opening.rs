@@ -1,5 +1,5 @@
-//! Writes the opening of an answer, which quotes the course in the style chosen for the student. It needs no language
-//! model.
+//! Writes the opening, the first part of the tutor's answer. It quotes the course's texts in the style chosen for the
+//! student: short, in full, or with an example. It needs no language model.
 //!
 //! If the best search result very likely answers the question, the opening quotes that passage. Otherwise the opening
 //! says that the tutor is unsure, and quotes up to three short extracts.
@@ -20,19 +20,19 @@ const MAX_EXTRACTS: usize = 3;
 /// The length of an extract in words. The short answer style uses `SHORT_EXTRACT_WORDS` instead.
 const EXTRACT_WORDS: usize = 60;
 const SHORT_EXTRACT_WORDS: usize = 40;
-/// An example from a passage other than the best one must contain this fraction of the question's keywords.
+/// An example taken from a lower-ranked search result must contain at least this fraction of the question's keywords.
 const MIN_EXAMPLE_COVERAGE: f32 = 0.5;
 
 const UNSURE: &str = "**The course may not cover this.**";
 const ASK_STAFF: &str = "*If this doesn't help, send your question to the staff.*";
 const OTHER_STYLES: &str = "For another style, reply \"example\", \"in full\" or \"short\".";
 
-/// The opening of an answer.
+/// The first part of the tutor's answer, which quotes passages found in the course.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Opening {
     /// The opening's text, as Markdown.
     pub text: String,
-    /// The indexes of the quoted passages.
+    /// The positions of the quoted passages in the search results.
     pub quoted: Vec<usize>,
 }
 
@@ -57,8 +57,8 @@ pub(super) fn best_extract(found: &SearchResults) -> Option<String> {
 
 fn sure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
     let best = Hit::new(found, 0);
-    // Mastery is irrelevant for texts like the syllabus or an announcement. Quote them in full unless the student asked
-    // for a style.
+    // The style normally depends on how well the student knows the topic, which is irrelevant for texts like the
+    // syllabus or an announcement. Quote those in full unless the student asked for a particular style.
     if !best.is_material() && !adaptation.is_wanted() {
         return Opening { text: best.in_full(), quoted: vec![0] };
     }
@@ -79,8 +79,8 @@ fn sure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
     Opening { text: paragraphs.join("\n\n"), quoted }
 }
 
-/// Searches the other passages for a relevant example that isn't in the best passage. Returns the index of the
-/// example's passage, and the example as a quotation.
+/// Searches the lower-ranked passages for a relevant example that the top-ranked passage doesn't contain. Returns the
+/// index of the example's passage, and the example as a quotation.
 fn other_example(found: &SearchResults) -> Option<(usize, String)> {
     let best = Hit::new(found, 0);
     let shown = best.outline.text(&best.outline.all());
@@ -161,7 +161,7 @@ impl<'a> Hit<'a> {
         format!("{}\n\n{}\n\n— {}", self.heading(), self.outline.markdown(range), source(self.passage))
     }
 
-    /// Returns the section's title, or the question that the staff answered.
+    /// Returns the heading above a quotation: the section's title or, for a staff answer, the question it replies to.
     fn heading(&self) -> String {
         let Passage { material, material_title, title, .. } = self.passage;
         let title = strip_invisible(title.strip_prefix(&format!("{material_title}: ")).unwrap_or(title));
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn styles_differ_without_model() {
+    fn each_explanation_style_produces_different_quotation() {
         let [example, full, short] =
             [Style::WorkedExample, Style::Hints, Style::Questions].map(|it| Opening::new(&found(true), &by_level(it)));
         assert!(
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn says_when_no_example_was_found() {
+    fn answer_says_when_no_example_was_found() {
         let mut found = found(true);
         found.ranking.passages.remove(1);
         assert!(
@@ -245,7 +245,7 @@ mod tests {
 
     /// The passage matches the question, but its example is about something else.
     #[test]
-    fn skips_unrelated_example() {
+    fn unrelated_example_is_not_quoted() {
         let mut found = found(true);
         found.ranking.passages[1] = passage(2, "A loop repeats. Lists are different.\n\n```\nlen(names)\n```");
         assert_eq!(Opening::new(&found, &by_level(Style::WorkedExample)).quoted, [0]);

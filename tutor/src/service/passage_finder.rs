@@ -16,7 +16,8 @@ use crate::budget::truncate;
 use crate::policy::Off;
 
 const MAX_TEXT_BYTES: usize = 2_000;
-/// Limits the concurrent searches, because they bypass the queue and the quotas.
+/// Limits how many `FindPassage` searches run at once. Unlike questions to the tutor, they aren't queued and don't
+/// count against a quota.
 static SEARCHES: Semaphore = Semaphore::const_new(16);
 
 /// Handles a `FindPassage` call. Searches only the materials, and only those that the caller may read.
@@ -29,7 +30,8 @@ pub(super) async fn run(
     let refused = |error: ClientError| from_cluster_error(&error);
     let course = client.call(v1::GetCourseRequest { course: request.course }).await.map_err(refused)?;
     let course = course.course.unwrap_or_default();
-    // A staff member's listing would put unreleased materials into the index.
+    // Only students may search. The search index is updated from the materials that the caller can see, so a call by a
+    // staff member would add unreleased materials to it.
     if course.my_type() != v1::EnrollmentType::Student {
         return Err(status(Code::PermissionDenied, "WRONG_ROLE", "only a course's students can search with the tutor"));
     }

@@ -1,4 +1,4 @@
-//! Sample test results, a rerun and a comparison.
+//! Sample data for test results, a rerun of the tests, and a similarity comparison of submissions.
 
 use lectern_proto::{POINT, v1};
 
@@ -7,7 +7,7 @@ use crate::commands::checker::RerunStatus;
 use crate::commands::similar::{Comparison, LineRange, ListedPair, Pair, PairDetails, Passage};
 use crate::rule_change::Impact;
 
-/// Returns two results of one student, and a failed check of another.
+/// Returns test results for two attempts by one student, and for another student whose tests couldn't be run.
 pub fn results() -> Vec<v1::Check> {
     let checked = |attempt: u32, score: i64| v1::Check {
         state: v1::CheckState::Checked.into(),
@@ -26,7 +26,7 @@ pub fn results() -> Vec<v1::Check> {
     vec![checked(1, 3), checked(2, 10), failed]
 }
 
-/// Returns a rerun that is ready to be applied.
+/// Returns a finished rerun of the automatic tests, whose new scores haven't been applied yet.
 pub fn rerun() -> RerunStatus {
     let rerun = v1::Rerun { version: 2, total: 14, done: 14, up: 2, down: 1, same: 11, ..Default::default() };
     let score = v1::ScoreChange {
@@ -41,7 +41,7 @@ pub fn rerun() -> RerunStatus {
     RerunStatus { version: 2, runners: 1, rerun: Some(rerun), impact: Some(impact) }
 }
 
-/// Returns a pair with one similar passage.
+/// Returns a pair of submissions that share one similar passage of code.
 pub fn pair() -> PairDetails {
     let range = |first_line, head: &str| LineRange {
         file: "main.py".into(),
@@ -56,7 +56,7 @@ pub fn pair() -> PairDetails {
     }
 }
 
-/// Returns a comparison that found one pair.
+/// Returns a comparison that found one pair of similar submissions.
 pub fn comparison() -> Comparison {
     let PairDetails { pair, people, .. } = pair();
     let pairs = Some(vec![ListedPair { number: 1, labels: people, pair }]);

@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, ExamineeState};
 use super::NOW;
 use crate::effects::{Change, Made};
 
-/// Returns each student with their sections.
+/// Returns each sample student with their sections. There are no students unless `busy` is true.
 fn students(busy: bool) -> impl Iterator<Item = (Option<v1::PersonRef>, Vec<String>)> {
     let all = [("ada", "Ada Lovelace", "Lab 1"), ("bob", "Bob Kahn", "Lab 2"), ("cy", "Cy Young", "Lab 2")];
     all.into_iter().filter(move |_| busy).map(|(username, name, section)| {

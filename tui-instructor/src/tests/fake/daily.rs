@@ -1,4 +1,4 @@
-//! Fixtures for the home screen's panels, the finder and a student's page.
+//! Fixtures for the home screen's panels, the finder (global search) and the page about one student.
 
 use lectern_proto::v1;
 
@@ -41,7 +41,7 @@ pub(super) fn directory(course: &str, students: usize) -> Directory {
     Directory { people, materials: library().materials }
 }
 
-/// Returns Ada, who joined after hw1 and hw2 were due and has an extension for hw5.
+/// Returns the report on the student Ada, who enrolled after hw1 and hw2 were due and has an extension for hw5.
 pub(super) fn student(busy: bool) -> StudentReport {
     if !busy {
         return StudentReport::default();

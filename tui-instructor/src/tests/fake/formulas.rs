@@ -1,4 +1,4 @@
-//! The fake cluster's explanations of course grades, and its admission lists.
+//! Sample explanations of course grades, and sample admission lists (who meets an assignment's prerequisite).
 
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, ConditionState};

@@ -12,7 +12,7 @@ use super::task::{Task, Urgency};
 use crate::words;
 
 const DAYS: u16 = 7;
-/// The minimum size of the home screen for showing the week.
+/// The week is shown only if the home screen has at least this width and height.
 const MIN_SIZE: (u16, u16) = (56, 18);
 /// The minimum height of the home screen for drawing the week in a frame, with several tasks per day.
 const MIN_FRAMED_HEIGHT: u16 = 23;
@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn days_follow_time_zone() {
+    fn tasks_are_grouped_by_day_in_local_time() {
         let item = v1::DueItem { due_at_ms: Some(23 * 3_600_000), ..Default::default() };
         let tasks = [Task { item, ..Task::default() }];
         let day_of_task = |zone| {

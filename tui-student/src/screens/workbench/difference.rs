@@ -9,7 +9,7 @@ use similar::{Algorithm, DiffTag, TextDiff, capture_diff_slices};
 
 use crate::screens::layout::hard_wrap;
 
-/// The width of the labels, including the gap after them.
+/// The width of the column of labels such as "expected" and "got", including the gap after it.
 const LABEL_WIDTH: usize = 10;
 /// Only this many lines are compared, because a diff can take quadratic time.
 const MAX_LINES: usize = 500;
@@ -18,10 +18,10 @@ const MAX_LINES: usize = 500;
 const MAX_WORD_DIFF_BYTES: usize = 1_000;
 /// The number of equal lines to show on each side of a difference.
 const CONTEXT_LINES: usize = 2;
-/// The maximum number of lines of input to show above the comparison. A longer input goes below it.
+/// A test's input is shown above the diff if it has at most this many lines, and below the diff otherwise.
 const MAX_LEADING_INPUT: usize = 6;
 
-/// A piece of a line, and whether it differs from the other line.
+/// A piece of a line of output, and whether the expected and actual lines differ in this piece.
 type Piece<'a> = (&'a str, bool);
 
 /// Lays out a test's message in rows of `width` columns.
@@ -154,7 +154,8 @@ impl Page<'_> {
         }
     }
 
-    /// Pairs up lines that differ. Surplus lines are shown as missing or extra.
+    /// Shows each expected line (`old`) above the corresponding actual line (`new`). Lines without a counterpart are
+    /// labelled "missing" or "extra".
     fn changed_lines(&mut self, old: &[&str], new: &[&str]) {
         let theme = self.ctx.theme;
         // A program may print prompts before its answer, so skip to the line that is most like the expected one.
@@ -218,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_wrong_word_but_not_prompt() {
+    fn diff_highlights_wrong_word_but_not_input_prompt() {
         assert_eq!(
             shown("1 d 0 h", "Minutes: 1 d 24 h"),
             ["expected  1 d 0 h", "              ^", "got       Minutes: 1 d 24 h", "                       ^^"]
@@ -226,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn marks_trailing_space() {
+    fn diff_highlights_trailing_space() {
         assert_eq!(shown("a\nb", "a \nb"), ["expected  a", "got       a", "           ^", "same      b"]);
     }
 
@@ -238,13 +239,13 @@ mod tests {
     }
 
     #[test]
-    fn separates_input_from_crash() {
+    fn test_input_is_extracted_from_crash_report() {
         let found = crash("NameError\nInput:\n1\n2\nExit code 1.");
         assert_eq!(found, Some(("1\n2", "NameError\nExit code 1.".into())));
     }
 
     #[test]
-    fn folds_equal_lines() {
+    fn long_run_of_equal_lines_is_collapsed() {
         let shown = shown("1\n2\n3\n4\n5\n6\n7\n8", "1\n2\n3\n4\n5\n6\n7");
         assert_eq!(shown[2].trim(), "(3 more equal lines)");
         assert_eq!(shown[5], "missing   8");
@@ -257,7 +258,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn rows_fit_width(expected in "[ab漢é \t\n]{0,80}", actual in "[ab漢é \t\n]{0,80}") {
+        fn rows_never_exceed_available_width(expected in "[ab漢é \t\n]{0,80}", actual in "[ab漢é \t\n]{0,80}") {
             prop_assert!(shown(&expected, &actual).iter().all(|row| text::width(row) <= 40));
         }
     }

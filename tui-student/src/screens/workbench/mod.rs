@@ -44,9 +44,9 @@ use results::Row;
 pub struct FailedTest {
     /// The assignment that the test belongs to.
     pub assignment_ref: AssignmentRef,
-    /// The tested attempt, or 0 for a run on this machine.
+    /// The number of the tested attempt, or 0 if the tests ran on the working folder.
     pub attempt: u32,
-    /// The tested folder, for a run on this machine.
+    /// The working folder that was tested, or `None` if a submitted attempt was tested.
     pub folder: Option<PathBuf>,
     /// The test that failed.
     pub test: v1::TestResult,
@@ -68,11 +68,11 @@ const PANELS: [Panel; 4] = [Panel::Tests, Panel::Result, Panel::Files, Panel::Co
 /// The runs of the public tests on the server.
 #[derive(Default)]
 struct ServerRuns {
-    /// The latest run, until a run on this machine replaces it.
+    /// The latest test run on the server. Cleared when a run on this machine produces results.
     latest: Option<v1::PublicRun>,
-    /// The request that waits for a result.
+    /// The request for the test run that is in progress on the server, if any.
     pending: Option<RequestId>,
-    /// The files that were sent last, or `None` until the student agrees to send any.
+    /// The files that were last sent to the server. `None` until the student has agreed to send files.
     sent: Option<Vec<WorkFile>>,
     prompt: Option<RequestId>,
 }
@@ -85,10 +85,10 @@ pub struct Workbench {
     /// The result of the latest run on this machine.
     local: LiveQuery<v1::Check>,
     server: ServerRuns,
-    /// Whether the user wants the folder's results rather than the attempt's.
+    /// Whether the student wants to see the test results of the working folder rather than of the submitted attempt.
     prefers_folder: bool,
     folder: Option<PathBuf>,
-    /// Whether to create the folder if there is none.
+    /// Whether to create the assignment's working folder if there is none yet.
     starts_folder: bool,
     /// The request that waits for a change in the folder.
     watch: Option<RequestId>,
@@ -131,7 +131,7 @@ impl Workbench {
         }
     }
 
-    /// Creates a workbench that shows an attempt's check first.
+    /// Creates a workbench that initially shows `check`, the test results of a submitted attempt.
     pub fn for_check(assignment_ref: AssignmentRef, check: v1::Check) -> Self {
         Self { submitted: CheckPoller::known(check), prefers_folder: false, ..Self::new(assignment_ref) }
     }
@@ -190,8 +190,8 @@ impl Workbench {
         let selected = self.tests.selected().map(|row| row.key.clone());
         let failed = || rows.iter().filter(|row| row.has_failed());
         let next = failed().find(|row| Some(&row.key) == selected.as_ref()).or_else(|| failed().next());
-        // If the failed test has no output, select the run's messages in the first row instead. They usually give the
-        // cause, such as a compiler error.
+        // If the failed test has no output, select the "Messages" row at the top instead. That row has the output of
+        // the whole run, which usually gives the cause, such as a compiler error.
         let next = next.filter(|row| !row.test.output.trim().is_empty() || !rows[0].is_message).or(rows.first());
         let key = next.map(|row| row.key.clone()).unwrap_or_default();
         self.tests.set_rows(rows);
@@ -239,7 +239,8 @@ impl Workbench {
     fn folder_changed(&mut self, files: Result<Vec<WorkFile>, Failure>, cx: &mut Cx<'_, Student>) {
         match (files, self.folder.clone()) {
             (Ok(files), Some(folder)) => {
-                // Switch to the folder's results when the student saves a file. The first listing isn't a save.
+                // Switch to the folder's results when the student saves a file. If no files were known before, this is
+                // just the initial scan of the folder, so don't switch.
                 self.prefers_folder |= !self.files.rows().is_empty();
                 self.files.set_rows(files.clone());
                 self.watch = Some(cx.request(Effect::Read(Read::FolderChange(folder, Some(files)))));
@@ -284,7 +285,8 @@ impl Workbench {
         };
         self.target = target.map(|(file, line)| (file.clone(), line));
         let (Some((file, line)), Some(folder)) = (&self.target, &self.folder) else { return };
-        // Don't mark a line from a submitted attempt's result, because the local file may have been edited since.
+        // Mark the failing line only if the tests ran on the working folder. A line number from a submitted attempt may
+        // be wrong, because the local file may have been edited since.
         let line = line.filter(|_| self.shows_folder());
         let note =
             line.map(|line| v1::LineComment { line, text: "The test failed here.".into(), ..Default::default() });

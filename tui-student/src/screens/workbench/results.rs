@@ -1,4 +1,4 @@
-//! The workbench's tables of tests and files, and the link from a test to the file that it is about.
+//! The workbench's tables of tests and files, and the heuristic that guesses which file a test is about.
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
@@ -23,7 +23,7 @@ impl Row {
     }
 }
 
-/// Lists a check's messages, such as compiler errors, then its tests, then its log.
+/// Returns the table rows for a test run: first general messages such as compiler errors, then each test, then the log.
 pub fn rows(check: &v1::Check) -> Vec<Row> {
     let message = |name: &str, parts: &[&str]| {
         let output = parts.iter().filter(|part| !part.trim().is_empty()).copied().collect::<Vec<_>>().join("\n");

@@ -16,7 +16,7 @@ use crate::screens::layout::{has_two_columns, split_at, stack, table_height};
 /// The minimum height for showing the code below the result.
 const MIN_CODE_HEIGHT: u16 = 24;
 
-/// The selected row's message, laid out at one width.
+/// The screen lines of the selected test's output, cached for one width and theme.
 pub(super) struct Detail {
     key: (String, u16, Theme),
     lines: Vec<Line<'static>>,
@@ -62,7 +62,7 @@ impl Workbench {
         }
     }
 
-    /// Returns the folder's last component, such as `hw1/`.
+    /// Returns the last component of the working folder's path, such as `hw1/`.
     fn folder_name(&self) -> String {
         let name = self.folder.as_ref().and_then(|folder| folder.file_name()).unwrap_or_default();
         format!("{}/", text::clean(&name.to_string_lossy()))
