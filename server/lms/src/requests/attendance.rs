@@ -1,10 +1,11 @@
 //! Attendance and lab check-offs.
 //!
-//! A meeting is an ordinary assignment, and a check-in is an ordinary grade that remembers how it was given. Groups,
-//! drops, excuses and posting therefore work as for any grade.
+//! A class meeting is an ordinary assignment. A check-in is an ordinary grade that also records how the student was
+//! checked in. Assignment groups, dropped scores, excuses and posting therefore work as for any grade.
 //!
-//! A student who makes up a meeting in another section is that section's *guest*. A TA who is limited to the section
-//! can check a guest in, but only for an assignment that takes no submissions, and never over another grade.
+//! A student who misses a meeting and attends another section's meeting instead is that section's *guest*. A TA who is
+//! limited to that section can check the guest in, but only if the assignment takes no submissions and the guest has no
+//! grade other than an absence.
 
 mod codes;
 
@@ -28,7 +29,8 @@ use crate::store::{Order, Store, limits, lookup};
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};
 
-/// Lists an assignment's students with their attendance. A section's list includes its guests. Staff only.
+/// Lists an assignment's students with their attendance. A section's list includes guests, i.e. students of other
+/// sections who attended its meeting. Staff only.
 pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> Result<v1::ListAttendanceResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -57,7 +59,7 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
     })
 }
 
-/// Marks students as present or absent, or clears their marks. Never replaces a grade that a person typed.
+/// Records students as present or absent, or clears their attendance. Never replaces a manually entered grade.
 pub(crate) fn mark_attendance(
     tx: &mut Tx<'_, '_>,
     request: &v1::MarkAttendanceRequest,
@@ -102,7 +104,8 @@ pub(crate) fn mark_attendance(
     Ok(v1::MarkAttendanceResponse { rows })
 }
 
-/// Looks up a published assignment whose grade can be a check-in.
+/// Looks up a published assignment to take attendance for. Refuses quizzes, and assignments that have a rubric or are
+/// graded anonymously.
 fn open_meeting(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
     let assignment = grade::gradable_assignment(store, access, name)?;
     if quiz::is_quiz(&assignment) || assignment.rubric || anonymous::is_active(&assignment) {
@@ -129,7 +132,7 @@ fn limit(access: &CourseAccess) -> Option<&[String]> {
     access.enrollment.as_ref().filter(|_| access.is_limited()).map(|it| it.only_section_ids.as_slice())
 }
 
-/// Returns true unless the caller is limited to other sections.
+/// Returns true if the caller may take attendance in this section. Only staff limited to other sections may not.
 fn assists_in(access: &CourseAccess, section_id: &str) -> bool {
     limit(access).is_none_or(|ids| ids.iter().any(|id| id == section_id))
 }
@@ -139,7 +142,8 @@ fn admits_guests(access: &CourseAccess, assignment: &AssignmentRecord) -> bool {
     !access.is_limited() || !assignment.settings.as_ref().is_some_and(dates::takes_submissions)
 }
 
-/// Looks up a student whom the caller can see, or can admit as a guest.
+/// Looks up a student by name. The student must be visible to the caller, unless the caller may check in guests from
+/// other sections.
 fn find_attendee(
     store: &dyn Store,
     access: &CourseAccess,
@@ -161,7 +165,7 @@ fn is_absence(grade: &GradeRecord) -> bool {
     grade.check_in.as_ref().map_or(grade.automatic && grade.attempt == 0, |mark| !mark.present)
 }
 
-/// Returns the id of the section that the student attended as a guest.
+/// Returns the id of the section where the student's attendance was taken, if it isn't one of their own sections.
 fn host_section<'a>(grade: &'a GradeRecord, student: &EnrollmentRecord) -> Option<&'a str> {
     let section_id = grade.check_in.as_ref()?.section_id.as_str();
     (!section_id.is_empty() && !sections::contains(student, section_id)).then_some(section_id)
@@ -201,8 +205,8 @@ fn record(
     let marked = GradeRecord { check_in: Some(mark), ..entered.clone() };
     settle::put_grade(tx, assignment, Some(&entered), &marked)?;
     counts::set_needs_grading(tx, assignment, user_id, false)?;
-    // Notify all staff. For a guest, the grade event only reaches the staff of the guest's own sections, and not the TA
-    // of the host section.
+    // Notify all staff. The usual grade event only reaches the staff of the student's own sections. If the student
+    // attended another section, that section's TA would miss it.
     tx.event(EventKind::Grading, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
     Ok(marked)
 }

@@ -1,6 +1,7 @@
-//! Stores the base of a course folder: a digest of each setting as it was last applied.
+//! Stores a course's *base*: a digest of each setting as it was when an instructor last applied the course folder.
 //!
-//! The instructor's program calculates and interprets the entries. They have no effect on the course.
+//! The server only stores these digests, and they have no effect on the course. The instructor's program calculates and
+//! compares them.
 
 use lectern_proto::internal::v1::CourseBaseRecord;
 use lectern_proto::v1;
@@ -23,7 +24,7 @@ const MAX_NAME_BYTES: usize = 400;
 const MAX_FIELD_NAME_BYTES: usize = 64;
 const MAX_DIGEST_BYTES: usize = 32;
 
-/// Writes and removes entries of a course's base. Staff only.
+/// Writes and removes entries of a course's base (the digests of its last applied settings). Staff only.
 pub(crate) fn update_course_base(
     tx: &mut Tx<'_, '_>,
     request: &v1::UpdateCourseBaseRequest,
@@ -66,7 +67,7 @@ fn check_entry(entry: &v1::BaseEntry) -> Result<()> {
     Ok(())
 }
 
-/// Lists the entries of a course's base, sorted by name. Staff only.
+/// Lists the entries of a course's base (the digests of its last applied settings), sorted by name. Staff only.
 pub fn list_course_base(view: &View<'_>, request: &v1::ListCourseBaseRequest) -> Result<v1::ListCourseBaseResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -106,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn replaces_entries_by_name() {
+    fn updating_replaces_entry_with_same_name() {
         let mut class = Class::new();
         update(&mut class, "ines", vec![entry("module:a", b"1"), entry("module:b", b"2")], &[]).unwrap();
         update(&mut class, "tom", vec![entry("module:b", b"3")], &["module:a", "module:unknown"]).unwrap();
@@ -114,14 +115,14 @@ mod tests {
     }
 
     #[test]
-    fn students_have_no_access() {
+    fn students_cannot_read_or_update_course_base() {
         let mut class = Class::new();
         assert_eq!(update(&mut class, "ada", vec![entry("module:a", b"1")], &[]).unwrap_err(), "WRONG_ROLE");
         assert_eq!(list(&class, "ada").unwrap_err(), "WRONG_ROLE");
     }
 
     #[test]
-    fn refuses_oversized_requests() {
+    fn invalid_or_oversized_updates_are_refused() {
         let mut class = Class::new();
         for entries in [vec![entry("", b"1")], vec![entry("module:a", &[0; 33])]] {
             assert_eq!(update(&mut class, "ines", entries, &[]).unwrap_err(), "INVALID_ARGUMENT");

@@ -1,4 +1,4 @@
-//! Explains a student's course grade, and lists who is admitted to an assignment.
+//! Explains a student's course grade, and lists which students meet an assignment's prerequisite.
 
 use lectern_grading::Mark;
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
@@ -18,7 +18,8 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, lookup};
 
-/// Explains a student's course grade. Students see their own, from posted grades only.
+/// Explains how a student's course grade is calculated. Students can only ask about their own grade, and their
+/// explanation uses only posted scores.
 pub fn explain_course_grade(
     view: &View<'_>,
     request: &v1::ExplainCourseGradeRequest,
@@ -53,8 +54,8 @@ pub fn explain_course_grade(
     Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..ledger.explain(&marks, &open) })
 }
 
-/// Returns true if a student can still get a score for an assignment. That excludes work that closed without a
-/// submission, and retakes that the student can't pay for.
+/// Returns true if a student can still get a score for an assignment. They can't if it closed without a submission, or
+/// if it is a retake that costs more than is left of their allowance.
 fn is_open(
     view: &View<'_>,
     access: &CourseAccess,
@@ -76,7 +77,8 @@ fn is_open(
     Ok(is_on_paper || !dates::effective(view.store, &access.course, assignment, user_id)?.is_past_lock(view.now_ms))
 }
 
-/// Lists the students that the caller can see, and whether each is admitted to an assignment. Staff only.
+/// Lists the students that the caller can see, and whether each meets an assignment's prerequisite or has had it
+/// waived. Staff only.
 pub fn list_admissions(view: &View<'_>, request: &v1::ListAdmissionsRequest) -> Result<v1::ListAdmissionsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;

@@ -17,7 +17,7 @@ fn policy(columns: &[(&str, &str)], rows: &[&str]) -> GradingPolicy {
     GradingPolicy { columns: columns.iter().map(column).collect(), results, ..GradingPolicy::default() }
 }
 
-/// Returns a class with a midterm and a final. The better of the two counts, and 50 passes.
+/// Returns a class with a midterm and a final. The better of the two scores counts, and a student needs 50 to pass.
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("mid", 100, |_| {});
@@ -65,7 +65,7 @@ fn delete(class: &mut Class, assignment: &str) -> RunResult<v1::DeleteAssignment
 }
 
 #[test]
-fn gradebook_shows_columns_and_result() {
+fn gradebook_shows_calculated_columns_and_course_result() {
     let mut class = class();
     grade(&mut class, "mid", 70);
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
@@ -106,7 +106,7 @@ fn closed_work_is_not_listed_as_open() {
 }
 
 #[test]
-fn unaffordable_retake_is_not_listed_as_open() {
+fn retake_is_not_open_without_enough_allowance() {
     let mut class = class();
     class.change_settings("final", |it| it.retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 }));
     for (units, open) in [(1, &["mid", "final"][..]), (0, &["mid"][..])] {
@@ -117,7 +117,7 @@ fn unaffordable_retake_is_not_listed_as_open() {
 }
 
 #[test]
-fn rejects_invalid_formulas() {
+fn policy_with_invalid_formula_is_rejected() {
     let mut class = class();
     for (policy, reason) in [
         (policy(&[("a", "midterm")], &[]), "INVALID_ARGUMENT"),
@@ -131,7 +131,7 @@ fn rejects_invalid_formulas() {
 }
 
 #[test]
-fn rejects_scheme_in_points() {
+fn grade_threshold_in_points_not_percent_is_rejected() {
     let levels = [("A", 90_000), ("F", 0)].map(|(name, from)| v1::GradingLevel { name: name.into(), from }).into();
     assert_eq!(Class::new().set_policy(GradingPolicy { levels, ..policy(&[], &[]) }).unwrap_err(), "INVALID_ARGUMENT");
 }
@@ -148,7 +148,7 @@ fn assignment_used_in_formula_cannot_be_deleted() {
 }
 
 #[test]
-fn prerequisite_needs_posted_grade() {
+fn only_posted_grades_satisfy_prerequisite() {
     let mut class = class();
     assert_eq!(set_prerequisite(&mut class, "tom", "mid >= 50").unwrap_err(), "WRONG_ROLE");
     assert_eq!(set_prerequisite(&mut class, "ines", "midterm >= 50").unwrap_err(), "INVALID_ARGUMENT");

@@ -1,4 +1,5 @@
-//! The query from which `git-remote-lectern` rebuilds a student's repository. `rules/pushes.rs` stores the history.
+//! Returns a student's submission history, from which `git-remote-lectern` rebuilds their git repository. The history
+//! is written by `rules/pushes.rs`.
 
 use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord};
 use lectern_proto::v1;

@@ -44,7 +44,8 @@ fn set_members(class: &mut Class, members: &[&str]) {
     class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(request)).unwrap();
 }
 
-/// Updates `hw1` a moment later. If `starter` is given, a file with that content replaces the attachments.
+/// Advances the clock by a second and updates `hw1`. If `starter` is given, a file with that content replaces the
+/// assignment's attachments.
 fn update(
     class: &mut Class,
     starter: Option<&str>,
@@ -79,13 +80,13 @@ fn history(class: &Class, who: &str) -> v1::GetHistoryResponse {
     history_before(class, who, "", 0).unwrap()
 }
 
-/// Returns the ids of the packs of the latest attempt.
+/// Returns the file ids of the git packs in the latest attempt of `who`.
 fn packs(class: &Class, who: &str) -> Vec<String> {
     let git = history(class, who).attempts.remove(0).git.unwrap();
     git.packs.into_iter().map(|pack| pack.file_id).collect()
 }
 
-/// Describes a push on top of the latest attempt, as the remote helper does. Each `seed` gives another commit.
+/// Builds a git push on top of the latest attempt, as `git-remote-lectern` does. Each `seed` gives a different commit.
 fn next_push(class: &Class, who: &str, seed: u8) -> v1::GitPush {
     let latest = history(class, who).attempts.into_iter().next().unwrap_or_default();
     v1::GitPush {
@@ -97,7 +98,7 @@ fn next_push(class: &Class, who: &str, seed: u8) -> v1::GitPush {
     }
 }
 
-/// Pledges a push and uploads its files. Returns the pledge's id.
+/// Announces a git push with a `Pledge` request and uploads its files, without submitting. Returns the pledge's id.
 fn upload(class: &mut Class, who: &str, push: v1::GitPush) -> Result<String> {
     let pack = bytes(u8::from_str_radix(&push.commit[38..], 16).unwrap(), 5_000);
     let request = v1::PledgeRequest {
@@ -134,7 +135,7 @@ fn is_notified(class: &Class, who: &str) -> bool {
 }
 
 #[test]
-fn pack_is_not_a_submitted_file() {
+fn git_pack_is_not_a_submitted_file() {
     let mut class = class();
     class.change_settings("hw1", |settings| {
         (settings.allowed_extensions, settings.max_file_bytes) = (vec!["py".into()], 100);
@@ -146,7 +147,7 @@ fn pack_is_not_a_submitted_file() {
 }
 
 #[test]
-fn chain_restarts_after_twenty_packs() {
+fn chain_of_git_packs_restarts_after_twenty() {
     let mut class = class();
     let lengths = (1..=22).map(|seed| {
         push(&mut class, "ada", seed);
@@ -156,7 +157,7 @@ fn chain_restarts_after_twenty_packs() {
 }
 
 #[test]
-fn history_page_ends_at_attempt_with_pack() {
+fn history_page_ends_at_attempt_with_git_pack() {
     let mut class = class();
     push(&mut class, "ada", 1);
     push(&mut class, "ada", 2);
@@ -205,14 +206,14 @@ fn new_member_continues_team_history() {
 }
 
 #[test]
-fn pack_is_charged_to_student_who_pushed() {
+fn git_pack_uses_quota_of_student_who_pushed() {
     let mut class = team_class();
     push(&mut class, "ada", 1);
     assert_eq!([&class.ada, &class.bob].map(|user_id| used_bytes(&class, user_id)), [5_008, 0]);
 }
 
 #[test]
-fn pack_over_quota_is_left_out() {
+fn git_pack_over_quota_is_not_stored() {
     let mut class = class();
     class.change_course(|course| course.student_quota_bytes = 5_000);
     assert!(push(&mut class, "ada", 1).submission.is_some());
@@ -220,7 +221,7 @@ fn pack_over_quota_is_left_out() {
 }
 
 #[test]
-fn pack_on_unknown_base_is_left_out() {
+fn git_pack_based_on_unknown_attempt_is_dropped() {
     let mut class = class();
     let next = v1::GitPush { base_attempt: 7, ..next_push(&class, "ada", 1) };
     let bad = v1::GitPush { commit: format!("--{}", &next.commit[2..]), ..next.clone() };
@@ -275,7 +276,7 @@ fn anonymous_grading_hides_history_from_staff() {
 }
 
 #[test]
-fn anonymous_grading_excludes_tests_that_read_history() {
+fn tests_cannot_read_git_history_under_anonymous_grading() {
     let mut checked = CheckFixture::new(CheckerSettings { history: true, ..graded() });
     let hide_names = |request: &mut v1::UpdateAssignmentRequest| {
         let settings = request.settings.as_mut().unwrap();
@@ -287,9 +288,10 @@ fn anonymous_grading_excludes_tests_that_read_history() {
     assert_eq!(checked.change("ines", CheckerSettings { history: true, ..graded() }).unwrap_err(), "WRONG_STATE");
 }
 
-/// Ada and Bob push the same files from different commits.
+/// Ada and Bob push identical files in different commits, so they share one check unless the tests read the git
+/// history.
 #[test]
-fn runner_gets_history_only_on_request() {
+fn runner_gets_git_history_only_if_enabled() {
     for history in [false, true] {
         let mut checked = CheckFixture::new(CheckerSettings { history, ..graded() });
         push(&mut checked.class, "ada", 1);
@@ -318,7 +320,7 @@ fn file_modes_require_feature_level_10() {
 }
 
 #[test]
-fn own_data_includes_packs() {
+fn personal_data_export_includes_git_packs() {
     let mut class = class();
     push(&mut class, "ada", 1);
     let (mut request, mut files) = (v1::ListOwnRecordsRequest::default(), Vec::new());
@@ -334,7 +336,7 @@ fn own_data_includes_packs() {
 }
 
 #[test]
-fn erasure_deletes_own_packs() {
+fn erasing_user_deletes_only_their_own_git_packs() {
     let mut class = team_class();
     push(&mut class, "carl", 1);
     push(&mut class, "ada", 2);
@@ -348,7 +350,7 @@ fn erasure_deletes_own_packs() {
 }
 
 #[test]
-fn course_deletion_covers_packs_and_starters() {
+fn deleting_course_removes_git_packs_and_starter_files() {
     let mut class = team_class();
     update(&mut class, Some("one"), |_| {}).unwrap();
     update(&mut class, Some("two"), |_| {}).unwrap();
@@ -409,16 +411,17 @@ fn unpublishing_keeps_starter_files_that_students_saw() {
     assert_eq!(class.world.store.len(Table::Files), 2);
 }
 
-/// The settings decide the content of `.lectern.toml`, which is part of each starter commit.
+/// Each git commit of the starter files includes `.lectern.toml`, which is generated from the assignment's settings. So
+/// each version of the starter files must store those settings.
 #[test]
-fn starter_version_records_settings() {
+fn starter_file_versions_include_assignment_settings() {
     let mut class = class();
     class.change_settings("hw1", |settings| settings.published = false);
     update(&mut class, Some("one"), |request| request.settings.as_mut().unwrap().published = true).unwrap();
     update(&mut class, None, |request| request.settings.as_mut().unwrap().allowed_extensions = vec!["py".into()])
         .unwrap();
     assert!(!is_notified(&class, "ada"));
-    // Both versions refer to the same stored file. Uploading its content again must not delete that file.
+    // The two versions of the starter files share one stored file. Uploading the same content again must not delete it.
     update(&mut class, Some("one"), |_| {}).unwrap();
     let starters = history(&class, "ada").starters;
     assert_eq!(starters.iter().map(|it| it.allowed_extensions.len()).collect::<Vec<_>>(), [0, 1]);
@@ -426,7 +429,7 @@ fn starter_version_records_settings() {
 }
 
 #[test]
-fn starters_are_hidden_until_opening() {
+fn starter_files_are_hidden_until_assignment_opens() {
     let mut class = class();
     let opens_at_ms = class.world.now_ms + HOUR_MS / 2;
     class.change_settings("hw1", |settings| settings.unlock_at_ms = Some(opens_at_ms));
@@ -438,7 +441,7 @@ fn starters_are_hidden_until_opening() {
 }
 
 #[test]
-fn level_nine_stores_no_history() {
+fn feature_level_9_stores_no_git_history() {
     let mut class = class();
     class.world.set_feature_level(9);
     update(&mut class, Some("one"), |_| {}).unwrap();

@@ -16,10 +16,11 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, tables, validate};
 
-/// The number of accounts that one command reads. Changing this number changes the result of applying a log entry.
+/// The number of accounts that one command reads. All nodes must use the same number, because it affects the result of
+/// applying a Raft log entry.
 const BATCH: usize = 500;
 
-/// Returns the links of all accounts, ordered by username.
+/// Lists the links between accounts and identity providers, ordered by username.
 pub fn list_links(view: &View<'_>, request: &v1::ListLinksRequest) -> Result<v1::ListLinksResponse> {
     view.actor.require_admin()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
@@ -62,7 +63,7 @@ pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest
     }
     unlink_and_block(tx, &mut record, &identity.provider, &reason)?;
     if !record.ever_activated {
-        // An instructor may know the account's one-time code.
+        // Invalidate the account's one-time code. An instructor may know it, and could use it to take over the account.
         identities::clear_code(&mut record);
     }
     let (subject, after) = (&user.username, &link::describe(&identity));
@@ -74,9 +75,10 @@ pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest
     Ok(v1::LinkAccountResponse { link: Some(link) })
 }
 
-/// Validates a request and returns the link that it asks for.
+/// Validates a request to link an account, and returns the provider identity to link it to.
 fn requested_link(request: &v1::LinkAccountRequest, now_ms: i64) -> Result<Identity> {
-    // Only validate these values, and discard the normalised results. Names from providers are compared byte by byte.
+    // Discard the normalised strings that the validators return, because names from identity providers are compared
+    // byte by byte.
     validate::line("provider", &request.provider)?;
     validate::optional_line("subject", &request.subject)?;
     validate::optional_line("username", &request.username)?;
@@ -88,7 +90,7 @@ fn requested_link(request: &v1::LinkAccountRequest, now_ms: i64) -> Result<Ident
     Ok(Identity { provider, subject, username, linked_at_ms: now_ms, by_admin: true, ..Identity::default() })
 }
 
-/// Removes an account's link to one provider, or all its links.
+/// Unlinks an account from one identity provider, or from all of them if the request names none.
 pub(crate) fn unlink_account(
     tx: &mut Tx<'_, '_>,
     request: &v1::UnlinkAccountRequest,
@@ -148,8 +150,8 @@ fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: 
     Ok(Some(identity))
 }
 
-/// Makes all links to a provider pending. Each link then gets a new subject (the person's id at the provider) when the
-/// linked person next signs in. Existing sign-ins stay valid.
+/// Relinks all accounts of an identity provider. Each link forgets its subject (the person's id at the provider), and
+/// is pending until the person's next sign-in supplies a new one. Nobody is signed out.
 pub(crate) fn link_provider(
     tx: &mut Tx<'_, '_>,
     request: &v1::LinkProviderRequest,
@@ -166,8 +168,8 @@ pub(crate) fn link_provider(
 /// Turns an account's link to provider `from` into a pending link to provider `to`. Returns false if the account has no
 /// link to `from`.
 fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, reason: &str) -> Result<bool> {
-    // Blocked people stay blocked after the relink. Match them by username from now on, because their subject may have
-    // changed.
+    // People who are blocked from this account stay blocked. Match them by username from now on, because their subject
+    // (their id at the provider) may have changed.
     for blocked in record.blocked_identities.iter_mut().filter(|blocked| blocked.provider == from) {
         to.clone_into(&mut blocked.provider);
         if !blocked.username.is_empty() {
@@ -182,8 +184,8 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
         link::describe(current)
     } else {
         let pending = Identity { provider: to.into(), subject: String::new(), ..old };
-        // If the provider has reused a username, the index row points to the account that used the username most
-        // recently.
+        // Two accounts can have the same username at the provider, if the provider reassigned it. The index of pending
+        // links holds one account per username, so prefer the account that used the name most recently.
         let rival = link::by_pending_username(tx.store, to, &pending.username)?;
         let rival = rival.as_ref().and_then(|rival| link::find(rival, to));
         let after = link::describe(&pending);
@@ -202,8 +204,8 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
     Ok(true)
 }
 
-/// Removes all links to a provider. Nobody is blocked. When a person next signs in, they are matched to an account in
-/// the same way as on a first sign-in.
+/// Unlinks all accounts from an identity provider. Unlike `unlink_account`, this doesn't block anyone from being linked
+/// again: their next sign-in is matched to an account like a first sign-in.
 pub(crate) fn unlink_provider(
     tx: &mut Tx<'_, '_>,
     request: &v1::UnlinkProviderRequest,
@@ -217,7 +219,7 @@ pub(crate) fn unlink_provider(
     Ok(v1::UnlinkProviderResponse { accounts, next_page_token })
 }
 
-/// Signs out one account, or all accounts that have a link made by release 0.2.0.
+/// Signs out one account, or all accounts that release 0.2.0 linked to an identity provider.
 pub(crate) fn sign_out_accounts(
     tx: &mut Tx<'_, '_>,
     request: &v1::SignOutAccountsRequest,

@@ -66,7 +66,7 @@ impl Campus {
         self.world.run(issuer, Body::SetCodes(SetCodes { codes, course, lifetime_ms: DAY_MS, only_missing: false }))
     }
 
-    /// Sets a password with the account's one-time code. The new sign-in is called `session`.
+    /// Sets a password with the account's one-time code. This also signs in, with a token named `session`.
     fn use_code(&mut self, username: &str, session: &str) -> Outcome<()> {
         let request = ActivateAccount {
             user_id: self.user(username).user_id,
@@ -79,8 +79,8 @@ impl Campus {
         self.world.run("", Body::ActivateAccount(request))
     }
 
-    /// Activates an account and names the resulting sign-in `holder`. Then uses that sign-in to create the token
-    /// `script` and add an ssh key.
+    /// Simulates someone taking over an account. They activate it, which signs them in as the session `holder`. Then
+    /// they create the token `script` and add an ssh key.
     fn take_over(&mut self, username: &str) {
         self.issue_code("root", username).unwrap();
         self.use_code(username, "holder").unwrap();
@@ -109,7 +109,7 @@ impl Campus {
         [self.works(session), self.works("script"), ssh_keys::find(&self.world.store, &fingerprint).unwrap().is_some()]
     }
 
-    /// Signs in as `session`, and returns the account's username.
+    /// Signs in through an identity provider, with a new token named `session`. Returns the matched account's username.
     fn sign_in_as(&mut self, session: &str, claims: SignInWithClaims) -> Outcome<String> {
         let body = Body::SignInWithClaims(SignInWithClaims { new_token_id: token(session), ..claims });
         self.world.run::<SignInResponse>("", body).map(|response| response.user.unwrap().username)
@@ -185,7 +185,7 @@ fn promote() -> v1::UpdateUserRequest {
 }
 
 #[test]
-fn first_sign_in_ends_earlier_access() {
+fn first_provider_sign_in_revokes_existing_credentials() {
     let mut campus = Campus::new();
     campus.take_over("alma");
     campus.issue_code("root", "alma").unwrap();
@@ -223,10 +223,10 @@ fn provider_sign_in_revokes_sign_ins_made_with_password() {
     assert_eq!(campus.access("holder"), [false; 3]);
 }
 
-/// If only one administrator has a password, that password is normally kept. Here it must be removed, because the
-/// account's previous holder knows it.
+/// Signing in through a provider normally keeps the password of the only administrator who has one. Here it must be
+/// removed, because someone else set it before the account became an administrator.
 #[test]
-fn promoted_admin_loses_password() {
+fn provider_sign_in_removes_password_of_promoted_admin() {
     let mut campus = Campus::new();
     campus.create("nora", "7001");
     campus.take_over("nora");
@@ -248,7 +248,7 @@ fn sis_id_alone_cannot_link_an_account_in_use() {
 }
 
 #[test]
-fn rejects_sign_in_when_id_and_username_match_different_accounts() {
+fn sis_id_and_username_must_match_same_account() {
     let mut campus = Campus::new();
     campus.create("otto", "");
     campus.assert_refused(person("otto", "4711"));
@@ -290,7 +290,7 @@ fn unlinking_locks_out_wrongly_linked_person() {
 }
 
 #[test]
-fn exported_data_includes_details_of_link() {
+fn personal_data_export_includes_provider_identity() {
     let mut campus = Campus::new();
     campus.sign_in_as("owner", person("alma", "4711")).unwrap();
     let request = v1::ListOwnRecordsRequest::default();
@@ -312,7 +312,7 @@ fn names_of_blocked_person_are_not_stored() {
 }
 
 #[test]
-fn only_an_admin_lifts_a_block() {
+fn blocked_person_stays_blocked_until_admin_links_them() {
     let mut campus = Campus::new();
     campus.create("bob", "");
     let bob = SignInWithClaims { create_unknown: true, ..person("bob", "99") };
@@ -374,7 +374,7 @@ fn rejects_sign_in_of_person_linked_to_two_accounts() {
 }
 
 #[test]
-fn bad_links_are_refused() {
+fn invalid_requests_to_link_account_are_refused() {
     let mut campus = Campus::new();
     campus.world.person("bot", AccountRights { runner: true, ..AccountRights::default() });
     campus.sign_in(person("alma", "")).unwrap();
@@ -410,21 +410,21 @@ fn commands_require_an_admin_and_feature_level_10() {
 }
 
 #[test]
-fn relink_accepts_new_subjects() {
+fn relinking_accepts_new_user_ids_from_provider() {
     let mut campus = Campus::new();
     campus.sign_in_as("laptop", person("a.smith", "4711")).unwrap();
     campus.assert_refused(with_new_subject(person("a.smith", "4711")));
     assert_eq!(campus.relink("", "ldap"), 1);
     assert!(campus.works("laptop"));
     campus.assert_refused(with_new_subject(person("otto", "4711")));
-    // The username now belongs to somebody with another id.
+    // The provider has given the username `a.smith` to somebody with a different SIS id.
     assert_eq!(campus.sign_in(with_new_subject(person("a.smith", "9"))), Err("NOT_FOUND".into()));
     assert_eq!(campus.sign_in(with_new_subject(person("a.smith", "4711"))).unwrap(), "alma");
     campus.assert_refused(person("a.smith", "4711"));
 }
 
 #[test]
-fn relink_moves_old_links_to_a_new_issuer() {
+fn relinking_moves_legacy_accounts_to_new_provider() {
     let mut campus = Campus::new();
     campus.sign_in_at_level_9("laptop", person("a.smith", "4711"));
     let moved = at_issuer(person("a.smith", "4711"));
@@ -435,7 +435,7 @@ fn relink_moves_old_links_to_a_new_issuer() {
 }
 
 #[test]
-fn relinking_by_id_alone_is_refused_for_admin_or_taken_username() {
+fn sis_id_cannot_relink_admin_or_ambiguous_account() {
     let events: [fn(&mut Campus); 2] =
         [|campus| campus.update("alma", promote()), |campus| campus.create("a.smith", "")];
     for event in events {
@@ -471,10 +471,10 @@ fn unlink_provider_works_in_batches() {
     assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
 }
 
-/// After linking an account, release 0.2.0 left the account's previous holder signed in. Each event in this test must
-/// sign that holder out.
+/// When release 0.2.0 linked an account to a provider, anyone who had used the account before stayed signed in. Each of
+/// the three `events` must sign that person out.
 #[test]
-fn previous_holder_of_account_with_old_link_is_signed_out() {
+fn previous_holder_of_legacy_account_is_signed_out() {
     let events: [fn(&mut Campus); 3] = [
         |campus| drop(campus.sign_in(person("alma", "4711")).unwrap()),
         |campus| campus.update("alma", promote()),
@@ -496,7 +496,7 @@ fn previous_holder_of_account_with_old_link_is_signed_out() {
     }
 }
 
-/// Nobody else can have held an account that never had a password.
+/// If an account never had a password, only its owner can have signed in to it, so nobody needs to be signed out.
 #[test]
 fn upgrade_keeps_passwordless_accounts_signed_in() {
     let mut campus = Campus::new();
@@ -507,7 +507,7 @@ fn upgrade_keeps_passwordless_accounts_signed_in() {
 }
 
 #[test]
-fn old_link_fails_after_id_is_corrected() {
+fn correcting_sis_id_invalidates_wrong_legacy_account_link() {
     let mut campus = Campus::new();
     campus.take_over("alma");
     assert_eq!(campus.sign_in_at_level_9("otto", person("otto", "4711")), "alma");
@@ -517,7 +517,7 @@ fn old_link_fails_after_id_is_corrected() {
 
 /// LDAP reports no SIS id by default, so there is no way to distinguish employee 4711 from student 4711.
 #[test]
-fn old_link_requires_matching_username_when_sis_id_is_missing() {
+fn legacy_link_without_sis_id_requires_matching_username() {
     let mut campus = Campus::new();
     campus.create("bob", "4712");
     campus.sign_in_at_level_9("bob", person("bob", "4712"));
@@ -530,9 +530,10 @@ fn old_link_requires_matching_username_when_sis_id_is_missing() {
     assert_eq!(campus.sign_in(person("a.smith", "")).unwrap(), "alma");
 }
 
-/// Release 0.2.0 did not record whether an account's email address came from a link.
+/// Release 0.2.0 did not record whether an email address came from the identity provider. So unlinking the wrong person
+/// leaves their address on the account, until the real owner signs in.
 #[test]
-fn email_from_wrong_old_link_is_replaced_when_owner_signs_in() {
+fn owner_sign_in_replaces_wrongly_linked_email_address() {
     let mut campus = Campus::new();
     campus.sign_in_at_level_9("otto", person("otto", "4711"));
     campus.unlink("alma").unwrap();
@@ -541,7 +542,7 @@ fn email_from_wrong_old_link_is_replaced_when_owner_signs_in() {
 }
 
 #[test]
-fn new_fields_are_not_stored_at_feature_level_9() {
+fn feature_level_9_omits_newer_identity_fields() {
     let mut campus = Campus::new();
     campus.take_over("alma");
     campus.world.set_feature_level(9);
@@ -554,7 +555,7 @@ fn new_fields_are_not_stored_at_feature_level_9() {
 }
 
 #[test]
-fn erasure_removes_links_and_their_names() {
+fn erasing_user_removes_provider_links_and_usernames() {
     let mut campus = Campus::new();
     campus.sign_in(person("otto", "4711")).unwrap();
     campus.link("alma", "", "a.smith").unwrap();

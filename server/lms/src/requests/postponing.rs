@@ -18,7 +18,7 @@ use crate::store::{StoreExt, tables};
 /// The maximum number of assignments that one command postpones.
 const MAX_ASSIGNMENTS: usize = 50;
 
-/// Moves the dates of one or several assignments.
+/// Postpones the due and closing dates of one or more assignments, for a student or a section.
 pub(crate) fn postpone_dates(
     tx: &mut Tx<'_, '_>,
     request: &v1::PostponeDatesRequest,
@@ -48,7 +48,8 @@ pub(crate) fn postpone_dates(
 /// Moves a student's or section's dates by `seconds`. `whom` supplies the student or section, and the reason. The
 /// caller must check permissions.
 ///
-/// If the closing time comes from the late rule, it is relative to the due date and needs no update.
+/// A closing time that the assignment's late rule defines (e.g. two days after the due date) moves with the due date,
+/// and needs no update.
 pub(super) fn postpone(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,

@@ -183,7 +183,7 @@ fn continue_attempt(
     Ok(())
 }
 
-/// The students that a command is for.
+/// The students whose quiz attempts are to get more time or be reopened.
 struct Selected {
     students: Vec<EnrollmentRecord>,
     /// Whether the request lists the students by name.
@@ -221,7 +221,8 @@ impl Selected {
         Ok(Self { students, is_named: !users.is_empty() })
     }
 
-    /// Skips a student to whom the command doesn't apply. Refuses instead if the caller named the student.
+    /// Handles a student to whom the command doesn't apply. If the request lists students by name, fails with the error
+    /// from `why`. Otherwise returns `Ok`, so that the student can be skipped.
     fn skip(&self, store: &dyn Store, student: &EnrollmentRecord, why: impl FnOnce(String) -> Refusal) -> Result<()> {
         if self.is_named { refuse(why(lookup::person(store, &student.user_id)?.username)) } else { Ok(()) }
     }

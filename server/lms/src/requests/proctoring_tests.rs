@@ -49,7 +49,7 @@ fn is_late(exam: &Exam, attempt: u32) -> bool {
 }
 
 #[test]
-fn lists_who_has_started() {
+fn staff_can_list_who_has_started_quiz() {
     let mut exam = Exam::new();
     let ends_at_ms = exam.start("ada").unwrap().ends_at_ms;
     exam.save("ada", (1, 1), option(2), 0).unwrap();
@@ -60,7 +60,7 @@ fn lists_who_has_started() {
 }
 
 #[test]
-fn added_time_outlasts_closing_date() {
+fn added_time_extends_attempt_past_closing_date() {
     let mut exam = Exam::new();
     exam.advance_time(HOUR_MS - 10 * MINUTE_MS);
     exam.start("ada").unwrap();
@@ -84,7 +84,7 @@ fn adding_time_needs_running_attempt() {
 }
 
 #[test]
-fn limited_ta_adds_time_to_own_section() {
+fn section_ta_adds_time_only_for_own_students() {
     let mut exam = Exam::new();
     exam.class.move_to("ada", "A");
     exam.class.limit_to("tom", &["A"]);
@@ -125,7 +125,7 @@ fn reopening_restores_time_that_was_left() {
 }
 
 #[test]
-fn continuation_replaces_earlier_score() {
+fn score_after_reopening_replaces_earlier_score() {
     for keep in [KeepScore::Highest, KeepScore::Average, KeepScore::Latest] {
         let mut exam = Exam::new();
         exam.set(QuizSettings { keep: keep.into(), ..settings((1..=5).map(single).collect()) }).unwrap();
@@ -139,7 +139,7 @@ fn continuation_replaces_earlier_score() {
 }
 
 #[test]
-fn continuation_does_not_count_towards_attempt_limit() {
+fn reopening_does_not_count_towards_attempt_limit() {
     let mut exam = Exam::new();
     exam.take("ada", &[]);
     reopen(&mut exam, named("ada"), 5).unwrap();
@@ -159,7 +159,7 @@ fn reopening_hides_correct_answers() {
 }
 
 #[test]
-fn continuation_of_late_attempt_stays_late() {
+fn late_attempt_stays_late_after_reopening() {
     let mut exam = Exam::new();
     exam.change_assignment(|it| it.lock_at_ms = None);
     exam.advance_time(2 * HOUR_MS);

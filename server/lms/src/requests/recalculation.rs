@@ -20,7 +20,8 @@ use crate::store::{limits, validate};
 
 pub use preview::preview_rule_changes;
 
-/// Unfreezes grades and derives them from the current rules. Instructors only.
+/// Recalculates grades from the current grading rules. This includes frozen grades, which kept their score when a rule
+/// change would have lowered it. Instructors only.
 pub(crate) fn recalculate_grades(
     tx: &mut Tx<'_, '_>,
     request: &v1::RecalculateGradesRequest,

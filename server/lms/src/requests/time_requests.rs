@@ -1,4 +1,5 @@
-//! Requests for an extension. A student asks before the due date, and an instructor or the late rule decides.
+//! Requests for an extension. A student asks before the due date. The request is granted automatically if the
+//! assignment's late rule allows that. Otherwise, an instructor decides.
 //!
 //! A granted request becomes an ordinary extension. The student's reason may be about health, so teaching assistants
 //! can't read it and it stays out of the audit trail.
@@ -27,8 +28,8 @@ use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 /// The maximum size of a student's reason or an instructor's answer.
 const MAX_TEXT_BYTES: usize = 2_000;
 
-/// Stores the caller's extension request, and grants it immediately if the late rule allows. Requesting 0 seconds
-/// withdraws the caller's pending request.
+/// Stores the caller's extension request, and grants it immediately if it qualifies for an automatic extension.
+/// Requesting 0 seconds withdraws the caller's pending request.
 pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest) -> Result<v1::RequestTimeResponse> {
     let access = tx.course(&request.course, Role::Student)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
@@ -61,8 +62,8 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
         due_at_ms: rule.calendar.add(due_ms, request.seconds),
         ..TimeRequestRecord::default()
     };
-    // Don't grant the request automatically if a posted grade keeps new attempts from counting. The extension would let
-    // a new attempt replace that grade, which only staff may allow.
+    // Once a grade is posted, new attempts may no longer count. In that case, don't grant the extension automatically:
+    // it would let a new attempt replace the posted grade, which only staff may allow.
     if !attempt_lock::holds_all(&*tx.store, &assignment, &record.user_id)?
         && is_short(&*tx.store, &assignment, &extensions, &rule.calendar, &record)?
         && pay(tx, &assignment, &policy, &extensions, &mut record)?
@@ -74,7 +75,7 @@ pub(crate) fn request_time(tx: &mut Tx<'_, '_>, request: &v1::RequestTimeRequest
     Ok(v1::RequestTimeResponse { request: Some(put(tx, &access, &assignment, record)?) })
 }
 
-/// Grants or declines a pending request.
+/// Grants or declines a pending extension request.
 pub(crate) fn decide_time_request(
     tx: &mut Tx<'_, '_>,
     request: &v1::DecideTimeRequestRequest,
@@ -113,7 +114,7 @@ pub(crate) fn decide_time_request(
     Ok(v1::DecideTimeRequestResponse { request: Some(put(tx, &access, &assignment, record)?) })
 }
 
-/// Lists the caller's requests, or all requests of the course for an instructor.
+/// Lists extension requests. A student gets their own, and an instructor gets all requests in the course.
 pub fn list_time_requests(
     view: &View<'_>,
     request: &v1::ListTimeRequestsRequest,

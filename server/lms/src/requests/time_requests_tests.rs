@@ -61,7 +61,7 @@ fn class_with(options: &[(&str, &str)]) -> Class {
 }
 
 #[test]
-fn instructor_grants_request() {
+fn instructor_can_grant_extension_request() {
     let mut class = class_with(&[]);
     let due = due_ms(&class, "ada");
     assert_eq!(ask(&mut class, "ada", "hw1", 48, " ").unwrap_err(), "INVALID_ARGUMENT");
@@ -81,7 +81,7 @@ fn instructor_grants_request() {
 }
 
 #[test]
-fn student_learns_of_refusal() {
+fn student_is_notified_of_declined_request() {
     let mut class = class_with(&[]);
     ask(&mut class, "ada", "hw1", 48, "holiday").unwrap();
     assert_eq!(decide(&mut class, "ines", decision(false)), Ok(Declined));
@@ -102,7 +102,7 @@ fn decision_on_outdated_request_is_refused() {
 }
 
 #[test]
-fn reasons_are_private() {
+fn extension_requests_are_hidden_from_classmates_and_tas() {
     let mut class = class_with(&[]);
     ask(&mut class, "ada", "hw1", 48, "flu").unwrap();
     assert_eq!(["ada", "bob", "ines"].map(|who| count(&class, who)), [Ok(1), Ok(0), Ok(1)]);
@@ -110,7 +110,7 @@ fn reasons_are_private() {
 }
 
 #[test]
-fn erasure_deletes_requests() {
+fn erasing_user_deletes_their_extension_requests() {
     let mut class = class_with(&[]);
     for who in ["ada", "bob"] {
         ask(&mut class, who, "hw1", 48, "flu").unwrap();
@@ -122,7 +122,7 @@ fn erasure_deletes_requests() {
 }
 
 #[test]
-fn automatic_extensions_add_up_to_the_limit() {
+fn repeated_automatic_extensions_cannot_exceed_limit() {
     let mut class = class_with(&[("auto-extend", "24h")]);
     let due = due_ms(&class, "ada");
     let states = [12, 12, 1].map(|hours| ask(&mut class, "ada", "hw1", hours, "busy").unwrap().state());
@@ -151,7 +151,7 @@ fn refuses_disabled_excessive_or_late_requests() {
 }
 
 #[test]
-fn postponing_moves_both_dates() {
+fn postponing_moves_due_and_closing_dates() {
     let mut class = class_with(&[("closes", "2d")]);
     let due = due_ms(&class, "ada");
     class.assignment("hw2", 10, |settings| settings.lock_at_ms = Some(due + HOUR_MS));

@@ -113,7 +113,7 @@ mod tests {
     use crate::fixture::Class;
     use crate::testing::token;
 
-    /// Admits a worker on the host `r1`, with the token that the fixture derives from `token_name`.
+    /// Admits a worker on the host `r1`. Its sign-in token is `token(token_name)`.
     fn admit(class: &mut Class, kind: WorkerKind, token_name: &str) -> std::result::Result<JoinWorkerResponse, String> {
         let worker = Some(Worker { kind: kind.into(), host: "R1".into() });
         let command =
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn joining_again_replaces_token() {
+    fn rejoining_replaces_the_workers_token() {
         let mut class = Class::new();
         let first = admit(&mut class, WorkerKind::Runner, "first").unwrap();
         assert_eq!(first.username, "runner-r1");
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn runner_is_running_after_poll() {
+    fn runner_is_listed_as_running_after_it_polls() {
         let mut class = Class::new();
         admit(&mut class, WorkerKind::Runner, "runner").unwrap();
         assert!(!statuses(&class)[0].running);

@@ -22,7 +22,7 @@ const BATCH: usize = 100;
 /// The start of the year 9999. A course folder uses this date for "never", so it must not move.
 const NEVER_MS: i64 = 253_370_764_800_000;
 
-/// Moves dates from one zone to another, and counts those that change.
+/// Moves dates to the same local time in another time zone, and counts the dates that change.
 struct Mover {
     from: TimeZone,
     to: TimeZone,
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_times_of_day() {
+    fn zone_change_can_keep_local_times_of_day() {
         let mut class = class();
         assert_eq!(change_zone(&mut class, "America/Los_Angeles", true), 3);
         let moved = [WINTER_MS + 8 * HOUR_MS, SUMMER_MS + 7 * HOUR_MS, WINTER_MS + 8 * HOUR_MS].map(Some);

@@ -1,4 +1,4 @@
-//! Room codes, with which the students in a room check themselves in.
+//! Room codes: six-digit codes that staff show in class, and that students type in to record their attendance.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckInRecord, RoomCodeRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -18,10 +18,10 @@ use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 /// How long a code works by default. A short lifetime makes it harder to share the code with absent students.
 const DEFAULT_SECONDS: u32 = 5 * 60;
 const MAX_HOURS: u32 = 12;
-/// How many of a student's newest courses are searched for a code.
+/// The maximum number of courses to search for the code that a student typed, starting with their newest course.
 const MAX_COURSES: usize = 100;
 
-/// Creates a code for a room, replacing the room's previous code.
+/// Creates a check-in code for a class meeting. Replaces any previous code for the same assignment and section.
 pub(crate) fn open_room_code(
     tx: &mut Tx<'_, '_>,
     request: &v1::OpenRoomCodeRequest,
@@ -48,8 +48,8 @@ pub(crate) fn open_room_code(
             tx.delete(tables::RoomCodes, key);
         }
     }
-    // Students can't predict the code. The ids come from the leader's random seed, and no student sees any id that this
-    // command generates.
+    // Students can't predict the code. It is derived from an id generated from the Raft leader's random seed, and no
+    // student sees any id that this command generates.
     let code = loop {
         let code = digits(&tx.ids.next_id());
         if !taken.contains(&code) {
@@ -80,7 +80,8 @@ pub(crate) fn open_room_code(
     Ok(v1::OpenRoomCodeResponse { code: Some(to_proto(&*tx.store, course_id, record)?) })
 }
 
-/// Ends a room's code, or all codes that the caller can see. Can mark everyone who didn't come as absent.
+/// Deletes a meeting's check-in code for one section, or for all sections that the caller can see. With `mark_absent`,
+/// also marks the students who didn't come as absent.
 pub(crate) fn close_room_code(
     tx: &mut Tx<'_, '_>,
     request: &v1::CloseRoomCodeRequest,
@@ -118,7 +119,8 @@ pub(crate) fn close_room_code(
     Ok(response)
 }
 
-/// Gives the calling student the points of a room code. The grader is whoever opened the code.
+/// Checks the calling student in with a room code, and awards the code's points. The staff member who created the code
+/// is recorded as the grader.
 pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Result<v1::CheckInResponse> {
     let (access, code) = find(&tx.view(), request)?;
     access.require_open()?;
@@ -132,8 +134,8 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
     let grade = match before {
         Some(before) if repeated => before,
         Some(before) if !is_absence(&before) => return refuse(because::graded_before_check_in(&assignment.slug)),
-        // The staff marked the student absent after the code was opened, so the student isn't in the room. Only an
-        // absence from before that can be made up.
+        // Staff marked the student absent after the code was created, so the student isn't in the room. A code can only
+        // replace an absence that was recorded before the code existed.
         Some(before) if before.check_in.is_some() && grade::given_at_ms(&before) > code.opened_at_ms => {
             return refuse(because::marked_absent(&assignment.slug));
         }
@@ -154,7 +156,7 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
     })
 }
 
-/// Returns an assignment's valid codes, for the rooms that the caller assists in.
+/// Returns an assignment's unexpired check-in codes, for the sections in which the caller may take attendance.
 pub(super) fn list(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Vec<v1::RoomCode>> {
     let mut codes = Vec::new();
     for (_, code) in all(view.store, &key2(&assignment.course_id, &assignment.assignment_id))? {

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, Presence, SubmissionType};
 use super::list_attendance;
 use crate::fixture::{Class, HOUR_MS};
 
-/// Returns a class with ada in section A and bob in section B, and the assignment `lab` without submissions.
+/// Returns a class with ada in section A, bob in section B, and an assignment `lab` that takes no submissions.
 fn class() -> Class {
     let mut class = Class::new();
     class.move_to("ada", "A");
@@ -94,7 +94,7 @@ fn absence_can_be_made_up_in_another_section() {
 
 /// A student who was marked absent may have got the code from a friend in the room.
 #[test]
-fn code_does_not_undo_absence() {
+fn room_code_cannot_undo_absence_marked_during_meeting() {
     let mut class = class();
     let code = open(&mut class, "tom", "").unwrap();
     check_in(&mut class, "ada", &code).unwrap();
@@ -104,14 +104,14 @@ fn code_does_not_undo_absence() {
 }
 
 #[test]
-fn clearing_removes_the_grade() {
+fn clearing_attendance_removes_the_grade() {
     let mut class = class();
     assert_eq!(mark(&mut class, "tom", "ada", Presence::Present).unwrap().score, Some(2 * POINT));
     assert_eq!(mark(&mut class, "tom", "ada", Presence::Unspecified).unwrap().score, None);
 }
 
 #[test]
-fn typed_grade_is_never_replaced() {
+fn attendance_never_replaces_manually_entered_grade() {
     let mut class = class();
     let (course, assignment, user) = ("cs101".into(), "lab".into(), "ada".into());
     let request = v1::SetGradeRequest { course, assignment, user, score: POINT, ..Default::default() };
@@ -122,7 +122,7 @@ fn typed_grade_is_never_replaced() {
 }
 
 #[test]
-fn limited_ta_changes_only_own_guests() {
+fn section_ta_cannot_change_attendance_taken_elsewhere() {
     let mut class = class();
     class.limit_to("tom", &["B"]);
     assert_eq!(open(&mut class, "tom", "A").unwrap_err(), "WRONG_ROLE");
@@ -134,7 +134,7 @@ fn limited_ta_changes_only_own_guests() {
 }
 
 #[test]
-fn limited_ta_cannot_grade_homework_of_guests() {
+fn section_ta_cannot_grade_homework_of_other_sections() {
     let mut class = class();
     class.limit_to("tom", &["B"]);
     class.change_settings("lab", |it| it.submission_types = vec![SubmissionType::Text.into()]);

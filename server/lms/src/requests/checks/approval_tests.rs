@@ -1,4 +1,4 @@
-//! Tests approvals, images and trial runs.
+//! Tests of checker approval by administrators, custom container images, and trial runs of new checkers.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckLease, CheckState, CheckerSettings, Trial};
@@ -39,12 +39,12 @@ fn waiting(checked: &CheckFixture) -> usize {
 }
 
 #[test]
-fn corrected_tests_keep_approval() {
+fn new_tests_inherit_approval_if_setup_is_unchanged() {
     let mut checked = CheckFixture::without_checker();
     assert!(upload(&mut checked, "root", b"first", b"setup"));
     let approved = checked.checker("ines").checker.unwrap().files;
-    // Each upload inherits the first upload's approval. Uploading the same files twice must not make them count as
-    // directly approved.
+    // Each later upload inherits its approval from the first one. `third` is uploaded twice, to check that repeating an
+    // upload doesn't turn an inherited approval into an approval of the new files themselves.
     for tests in [b"other", b"third", b"third"] {
         assert!(upload(&mut checked, "ines", tests, b"setup"));
         assert_eq!(checked.checker("ines").checker.unwrap().approved_files, approved);
@@ -69,7 +69,7 @@ fn old_runner_skips_checker_with_inherited_approval() {
 }
 
 #[test]
-fn trial_can_hold_back_checks() {
+fn checks_wait_if_trial_run_asks_for_approval() {
     let mut checked = CheckFixture::new(graded());
     let trial = lease(&mut checked).unwrap();
     assert!(lease(&mut checked).is_none());
@@ -82,7 +82,7 @@ fn trial_can_hold_back_checks() {
 }
 
 #[test]
-fn image_is_approved_then_pinned() {
+fn container_image_is_approved_then_pinned_to_digest() {
     let settings = |image: &str, setup_approved| CheckerSettings { image: image.into(), setup_approved, ..graded() };
     let mut checked = CheckFixture::new(settings("grader:1", false));
     assert!(lease(&mut checked).is_none());
@@ -95,7 +95,7 @@ fn image_is_approved_then_pinned() {
 }
 
 #[test]
-fn image_gets_metadata() {
+fn checker_with_custom_image_gets_submission_metadata() {
     let checked = CheckFixture::new(CheckerSettings { image: "grader:1".into(), ..graded() });
     assert!(checked.checker("ines").checker.unwrap().settings.unwrap().reads_metadata);
 }

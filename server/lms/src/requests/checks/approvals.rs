@@ -1,4 +1,5 @@
-//! Requests of administrators: listing the checkers that wait for approval, and trusting a course.
+//! Lets administrators list the checkers that await approval, and mark a course as trusted so that its checkers are
+//! approved automatically.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, CourseRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -14,7 +15,7 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
 
-/// The maximum number of waiting checkers in a list.
+/// The maximum number of checkers that `list_approvals` returns.
 const MAX_LISTED: usize = 200;
 
 /// Returns a course's checkers that wait for approval.
@@ -29,7 +30,7 @@ fn waiting(store: &dyn Store, course_id: &str) -> StoreResult<Vec<(AssignmentRec
     Ok(found)
 }
 
-/// Lists the checkers of all courses that wait for approval, and the trusted courses.
+/// Lists all checkers that await approval, and the trusted courses, whose checkers are approved automatically.
 pub fn list_approvals(view: &View<'_>, _request: &v1::ListApprovalsRequest) -> Result<v1::ListApprovalsResponse> {
     view.actor.require_admin()?;
     let mut response = v1::ListApprovalsResponse::default();
@@ -48,8 +49,8 @@ pub fn list_approvals(view: &View<'_>, _request: &v1::ListApprovalsRequest) -> R
     Ok(response)
 }
 
-/// Sets whether a course's checkers are trusted. Trusting a course approves its waiting checkers. Revoking the trust
-/// keeps existing approvals.
+/// Sets whether a course is trusted, i.e. whether its checkers are approved automatically. Trusting a course also
+/// approves the checkers that are already waiting. Revoking the trust keeps existing approvals.
 pub(crate) fn trust_checkers(
     tx: &mut Tx<'_, '_>,
     request: &v1::TrustCheckersRequest,

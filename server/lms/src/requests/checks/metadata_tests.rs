@@ -1,4 +1,4 @@
-//! Tests of the metadata in leases, and of long time limits.
+//! Tests of the submission metadata that runners receive (e.g. submitter and due date), and of long time limits.
 
 use lectern_proto::POINT;
 use lectern_proto::v1::{CheckLimits, CheckerSettings, OverriddenDate, OverrideSettings, RerunAction};
@@ -13,7 +13,7 @@ fn with_metadata() -> CheckFixture {
 }
 
 #[test]
-fn metadata_is_sent_only_on_request() {
+fn runner_gets_no_submission_metadata_by_default() {
     let mut fixture = CheckFixture::new(graded());
     fixture.add_student("mia");
     fixture.submit("mia", "same");
@@ -21,7 +21,7 @@ fn metadata_is_sent_only_on_request() {
 }
 
 #[test]
-fn identical_work_with_metadata_gets_separate_checks() {
+fn identical_submissions_run_separately_if_tests_read_metadata() {
     let mut fixture = with_metadata();
     fixture.submit("mia", "same");
     fixture.submit("noa", "same");

@@ -1,4 +1,4 @@
-//! Tests that results reveal neither hidden scores nor anonymous students.
+//! Tests that check results reveal neither the scores of hidden tests nor the names of anonymously graded students.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
@@ -59,7 +59,7 @@ fn only_file_names_are_anonymized_in_test_labels() {
 }
 
 #[test]
-fn failure_omits_name_of_anonymous_student() {
+fn failure_message_omits_name_of_anonymous_student() {
     let mut checked = anonymous();
     for _ in 0..3 {
         let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);

@@ -1,4 +1,4 @@
-//! Tests runs of the public tests on a runner.
+//! Tests of public runs, in which a student runs the public tests on a runner without submitting.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::command::Body;
@@ -54,7 +54,7 @@ fn rows(checked: &CheckFixture) -> [usize; 6] {
 }
 
 #[test]
-fn run_gives_result_and_no_grade() {
+fn public_run_gives_result_but_no_grade() {
     let mut checked = fixture(None);
     let before = rows(&checked);
     queue(&mut checked, "ada");
@@ -96,7 +96,7 @@ fn submissions_have_priority_over_public_runs() {
 }
 
 #[test]
-fn quota_lasts_a_day() {
+fn public_run_quota_resets_after_a_day() {
     let mut checked = fixture(Some(2));
     assert_eq!([(); 2].map(|()| begin(&mut checked, "ada").unwrap().run.unwrap().runs_left), [1, 0]);
     assert_eq!(begin(&mut checked, "ada").unwrap_err(), "TOO_MANY");
@@ -109,7 +109,7 @@ fn quota_lasts_a_day() {
 }
 
 #[test]
-fn refuses_unavailable_tests() {
+fn public_run_is_refused_if_tests_are_unavailable() {
     assert_eq!(begin(&mut fixture(Some(0)), "ada").unwrap_err(), "WRONG_STATE");
     let mut checked = fixture(None);
     checked.set_stopped(true);
@@ -124,7 +124,7 @@ fn refuses_unavailable_tests() {
 }
 
 #[test]
-fn lost_run_is_retried_then_refunded() {
+fn unfinished_run_is_retried_then_refunded_to_quota() {
     let mut checked = fixture(Some(1));
     queue(&mut checked, "ada");
     let lost = checked.lease("robin", 1).remove(0);
@@ -137,7 +137,7 @@ fn lost_run_is_retried_then_refunded() {
 }
 
 #[test]
-fn only_owner_deletes_run() {
+fn only_owner_can_delete_public_run() {
     let mut checked = fixture(None);
     let run_id = queue(&mut checked, "ada");
     for (who, left) in [("bob", [1, 1]), ("ada", [0, 0])] {
@@ -148,7 +148,7 @@ fn only_owner_deletes_run() {
 }
 
 #[test]
-fn erasure_deletes_runs() {
+fn erasing_user_deletes_their_public_runs() {
     let mut checked = fixture(None);
     let before = rows(&checked);
     queue(&mut checked, "ada");
@@ -161,7 +161,8 @@ fn erasure_deletes_runs() {
     assert_eq!(rows(&checked), before);
 }
 
-/// Otherwise an instructor could give any script network access.
+/// An approval gives the tests' setup script network access. If it carried over to new public tests, an instructor
+/// could give any script network access.
 #[test]
 fn new_public_tests_need_new_approval() {
     let mut checked = fixture(None);
@@ -191,7 +192,7 @@ fn old_runner_skips_run_that_needs_image() {
 fn retried_lease_request_returns_same_files() {
     let mut checked = fixture(None);
     queue(&mut checked, "ada");
-    // The checker's trial goes first, and then the run.
+    // The first request leases the new checker's trial run. The second leases Ada's public run.
     for key in ["trial", "run"] {
         let request = v1::LeaseChecksRequest { process: key.into(), most: 1, prepares: true, ..Default::default() };
         let mut ask = || checked.class.world.run_with_key("rita", key, Body::LeaseChecks(request.clone()));

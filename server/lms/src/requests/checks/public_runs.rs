@@ -1,4 +1,5 @@
-//! Requests that run the public tests on a runner, and the runners' side of such runs.
+//! Public runs, in which a student runs the public tests on a runner without submitting. Handles the requests of both
+//! students and runners.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{CheckerRecord, FileRecord, FileUse, PublicRunRecord, UploadPurpose};
@@ -19,12 +20,13 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// The maximum size of a run's files. They count towards no storage quota, so that runs can't crowd out submissions.
+/// The maximum total size of a public run's files. These files don't count towards storage quotas, so they can't use up
+/// the space that a student needs for submissions.
 const MAX_BYTES: u64 = 10 << 20;
-/// The failure shown for a run that no runner has finished.
+/// The error message shown if no runner finished a public run.
 const ABANDONED: &str = "No runner finished the tests. This run does not count. Try again later.";
 
-/// Begins a run and opens its upload.
+/// Creates a public run, and opens an upload session for the files to test.
 pub(crate) fn begin_public_run(
     tx: &mut Tx<'_, '_>,
     request: &v1::BeginPublicRunRequest,
@@ -187,7 +189,7 @@ pub(super) fn next_for(
     Ok(has_room.then_some(next))
 }
 
-/// Leases waiting runs to a process that has `free` idle slots.
+/// Leases waiting public runs to a runner process that has `free` idle slots.
 pub(super) fn lease(tx: &mut Tx<'_, '_>, process: &str, prepares: bool, free: usize) -> StoreResult<Vec<CheckLease>> {
     let mut granted = Vec::new();
     for _ in 0..free {
@@ -197,7 +199,7 @@ pub(super) fn lease(tx: &mut Tx<'_, '_>, process: &str, prepares: bool, free: us
     Ok(granted)
 }
 
-/// Ends the leases of the actor's processes that have exited.
+/// Ends the leases on public runs that the calling runner's exited processes (`ended`) still hold.
 pub(super) fn forget_processes(tx: &mut Tx<'_, '_>, ended: &[String]) -> StoreResult<()> {
     for run in leased(&*tx.store, tx.actor.user_id())? {
         if run.lease.as_ref().is_some_and(|lease| ended.contains(&lease.process)) {
@@ -207,7 +209,8 @@ pub(super) fn forget_processes(tx: &mut Tx<'_, '_>, ended: &[String]) -> StoreRe
     Ok(())
 }
 
-/// Records a runner's report on a run. Returns false if the runner doesn't have the run's last lease.
+/// Stores the result that a runner reports for a public run. Returns false if the report doesn't belong to the run's
+/// most recent lease, or if that lease has already ended without a result.
 pub(super) fn record_report(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest) -> StoreResult<bool> {
     let Some(run) = public_run::find(&*tx.store, &request.check_id)? else { return Ok(false) };
     if run.lease.as_ref().is_none_or(|it| it.lease_id != request.lease || it.runner_user_id != tx.actor.user_id()) {

@@ -36,7 +36,8 @@ pub(crate) fn of_caller(
     }))
 }
 
-/// Adds the summary to a student's view of an assignment, unless the work is graded and past its due date.
+/// Adds a summary of the test results to a student's view of an assignment, unless the work is graded and past its due
+/// date.
 pub(crate) fn add_to(view: &View<'_>, assignment: &AssignmentRecord, found: &mut v1::Assignment) -> Result<()> {
     let Some(mine) = found.mine.as_mut().filter(|mine| mine.attempts_used > 0) else { return Ok(()) };
     if mine.score.is_none() || mine.due_at_ms.is_none_or(|due_at_ms| due_at_ms >= view.now_ms) {
@@ -61,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_only_visible_tests() {
+    fn summary_counts_only_visible_tests() {
         let mut checked = CheckFixture::new(CheckerSettings::default());
         assert_eq!(summary(&checked), None);
         checked.submit("ada", "1");

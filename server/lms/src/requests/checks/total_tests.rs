@@ -21,8 +21,8 @@ fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
 }
 
 impl CheckFixture {
-    /// Configures the checker with new test files. Optionally also sets the checker's total, and the maximum score that
-    /// the tests reported for the solution.
+    /// Configures the checker with new test files. `total` is the test score that earns full points. `solution` is the
+    /// maximum score that the tests reported when run on the instructor's solution.
     fn set_total(
         &mut self,
         settings: CheckerSettings,
@@ -80,7 +80,7 @@ fn filling(tests: &[&str]) -> CheckerSettings {
 }
 
 #[test]
-fn missing_tests_earn_nothing() {
+fn tests_missing_from_report_earn_no_points() {
     let mut checked = CheckFixture::new(graded());
     assert_eq!(checked.grade_for(vec![scored("exists", 1, 1)]), Some(1));
     assert!(checked.needs_grading());
@@ -118,24 +118,24 @@ fn total_comes_from_instructor_then_solution_then_assignment() {
 }
 
 #[test]
-fn total_is_kept_when_assignment_points_change() {
+fn checker_total_is_kept_when_assignment_points_change() {
     let mut checked = CheckFixture::new(graded());
     checked.class.change_settings("hw1", |settings| settings.points_possible = 20 * POINT);
     assert_eq!(checked.grade_for(vec![scored("all", 5, 10)]), Some(10));
 }
 
 #[test]
-fn best_attempt_is_chosen_using_total() {
+fn best_attempt_is_measured_against_checker_total() {
     let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     checked.grade_for(vec![scored("all", 8, 10)]);
     checked.grade_for(vec![scored("exists", 1, 1)]);
     assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
 }
 
-/// The checker has no total yet. If a test score of 50 out of 100 were used as the grade, it would earn the highest
-/// possible grade on this 10-point assignment.
+/// The tests score out of 100, but the assignment is worth 10 points, and the instructor hasn't said which test score
+/// earns full points. Used as it is, a score of 50 would earn the highest possible grade.
 #[test]
-fn grade_on_different_scale_is_withheld_until_total_is_set() {
+fn oversized_score_is_withheld_until_instructor_sets_total() {
     let mut checked = CheckFixture::new(graded());
     assert_eq!(checked.grade_for(vec![scored("all", 50, 100)]), None);
     assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
@@ -150,14 +150,15 @@ fn grade_on_different_scale_is_withheld_until_total_is_set() {
 }
 
 #[test]
-fn later_grades_are_also_withheld_after_result_on_different_scale() {
+fn later_grades_are_withheld_once_score_exceeds_total() {
     for (good, broken) in
         [(scored("all", 90, 100), scored("some", 10, 10)), (scored("all", 90, 0), scored("all", 15, 0))]
     {
         let mut checked = CheckFixture::new(graded());
         assert_eq!(checked.grade_for(vec![good]), None);
 
-        // A new checker version clears the notification. The notification reappears the next time a grade is withheld.
+        // Saving the checker clears the instructor's notification about withheld grades, until another grade is
+        // withheld.
         checked.change("ines", graded()).unwrap();
         assert!(!checked.is_notified("ines", NotificationKind::CheckerTotal));
         assert_eq!(checked.grade_for(vec![broken]), None);
@@ -200,7 +201,7 @@ fn saving_and_rerunning_old_checker_repairs_its_grades() {
 }
 
 #[test]
-fn uploading_new_tests_discards_reported_total() {
+fn new_tests_discard_total_reported_by_old_tests() {
     let mut checked = CheckFixture::without_checker();
     checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
     checked.set(graded()).unwrap();
@@ -214,7 +215,7 @@ fn uploading_new_tests_discards_reported_total() {
 }
 
 #[test]
-fn setting_total_requires_feature_level() {
+fn setting_checker_total_requires_feature_level() {
     let request = v1::SetCheckerRequest { total: Some(POINT), ..v1::SetCheckerRequest::default() };
     assert_eq!(levels::required_level(&Body::SetChecker(request)), CHECKER_TOTALS);
 }
@@ -229,7 +230,7 @@ fn checker_cannot_set_grade_that_bypasses_rubric() {
 }
 
 #[test]
-fn criterion_does_not_get_full_points_when_tests_are_missing() {
+fn missing_tests_prevent_full_points_for_rubric_criterion() {
     let (exists, square) = (scored("exists", 1, 1), scored("square", 1, 1));
     for (names, total, tests, expected) in [
         (&["unit"][..], None, vec![exists.clone()], Some(1)),

@@ -1,4 +1,5 @@
-//! Finds the work that a student still has time for. The final grade counts such work as 0, so staff are warned of it.
+//! Finds unsubmitted work that isn't due yet or has an extension. The final grade counts such work as 0, so staff are
+//! warned about it.
 
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::OpenExtension;
@@ -9,7 +10,7 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::gradebook_rows::Row;
 use crate::store::refusal::Result;
 
-/// The work that a student still has time for.
+/// A student's unsubmitted work that isn't due yet or has an extension.
 #[derive(Default)]
 pub(super) struct OpenWork {
     /// The indexes of the columns whose work is not due yet.
@@ -18,7 +19,7 @@ pub(super) struct OpenWork {
 }
 
 impl Gradebook<'_> {
-    /// Returns a student's open work. Submitted and excused work is never open.
+    /// Returns the work that a student still has time to do. Leaves out submitted and excused work.
     pub(super) fn open_work(&self, enrollment: &EnrollmentRecord, row: &Row) -> Result<OpenWork> {
         let mut open = OpenWork::default();
         for (index, (column, assignment)) in (0..).zip(self.columns.iter().zip(&self.ledger.assignments)) {
@@ -26,7 +27,8 @@ impl Gradebook<'_> {
             // Under anonymous grading, ignore submissions and scores, so that the row doesn't reveal who has submitted.
             let is_anonymous = anonymous::is_active(assignment);
             let (is_submitted, is_graded) = (!is_anonymous && cell.attempts > 0, !is_anonymous && cell.score.is_some());
-            // Work can have a score and still be open: a submission would replace the score for missing work.
+            // Don't skip an assignment just because it has a score. The score may have been given for missing work, and
+            // a submission would replace it.
             let takes_submissions = || assignment.settings.as_ref().is_some_and(dates::takes_submissions);
             if cell.excused || is_submitted || (is_graded && !takes_submissions()) {
                 continue;
@@ -73,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn row_is_final_once_nothing_is_due() {
+    fn course_grade_is_final_once_nothing_is_due() {
         let mut class = Class::new();
         class.assignment("undated", 10, |settings| settings.due_at_ms = None);
         class.assignment("hw1", 10, |_| {});
@@ -85,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn completed_course_is_final() {
+    fn grades_are_final_in_completed_course() {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
         class.set_course_state(CourseState::Completed);
@@ -93,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_open_extensions() {
+    fn gradebook_row_lists_unexpired_extensions() {
         let mut class = Class::new();
         let (past, ahead) = (class.world.now_ms - 2 * HOUR_MS, class.world.now_ms + HOUR_MS);
         class.assignment("hw1", 10, |settings| (settings.due_at_ms, settings.lock_at_ms) = (Some(past), Some(past)));

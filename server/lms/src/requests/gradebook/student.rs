@@ -50,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn returns_own_row_and_extension() {
+    fn response_has_row_and_extension_of_requested_student() {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
         class.submit("ada", "hw1", "my work", "").unwrap();
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn hides_anonymous_work() {
+    fn student_row_hides_anonymously_graded_work() {
         let mut class = Class::new();
         class.assignment("hw1", 10, |settings| (settings.anonymous_grading, settings.post_manually) = (true, true));
         let before = ask(&class, "ines", "ada").unwrap();
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_students_and_other_sections() {
+    fn students_and_tas_of_other_sections_are_refused() {
         let mut class = Class::new();
         class.move_to("ada", "Lab A");
         class.limit_to("tom", &["Lab A"]);

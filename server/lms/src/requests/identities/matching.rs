@@ -1,8 +1,8 @@
-//! Finds the account of a person who signs in through a provider for the first time.
+//! Finds the account of a person who signs in through an identity provider (e.g. LDAP) for the first time.
 //!
-//! The account is matched first by a pending link, then by SIS id, then by username. Email addresses are never used,
-//! because people can choose their own. If the matches conflict, the sign-in is refused and an administrator must link
-//! the account.
+//! A *link* ties an account to a person at a provider. The account is matched first by a pending link (one that an
+//! administrator has prepared), then by SIS id, then by username. Email addresses are never used, because people can
+//! choose their own. If the matches conflict, the sign-in is refused and an administrator must link the account.
 
 use lectern_proto::internal::v1::{SignInWithClaims, UserRecord};
 use lectern_proto::v1::User;
@@ -12,12 +12,12 @@ use crate::store::Store;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 
-/// Returns the account to link, or `None` if the person has no account.
+/// Returns the account that belongs to the person described by `claims`, or `None` if they have no account.
 pub(super) fn find(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
     let username = link::provider_username(&claims.username);
     if let Some(record) = link::by_pending_username(store, &claims.provider, &username)? {
-        // After a relink, the username may be outdated: the provider may have given it to somebody else since the
-        // account's last sign-in.
+        // A link that was used before is pending again because an administrator relinked the provider's accounts. Its
+        // username may be outdated: the provider may have given it to somebody else since the account's last sign-in.
         let is_relinked = link::find(&record, &claims.provider).is_some_and(link::was_used);
         if !is_relinked || !(ids_conflict(&user(&record), claims) || is_blocked(&record, claims)) {
             return Ok(Some(record));
@@ -89,23 +89,23 @@ pub(super) fn find_at_level_9(store: &dyn Store, claims: &SignInWithClaims) -> R
     Ok(Some(record))
 }
 
-/// Refuses a sign-in that matches two accounts: the person is linked to `record`, but an administrator has also created
-/// a pending link from the person's username to another account.
+/// Refuses a sign-in that matches two accounts. This happens if the person is already linked to the account `record`,
+/// and an administrator has also linked their username to another account.
 ///
-/// `account link` can't detect this conflict, because completed links are not indexed by username.
+/// The `account link` command can't detect this conflict, because only pending links are indexed by username.
 pub(super) fn check_pending_link(store: &dyn Store, record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let username = link::provider_username(&claims.username);
     let Some(other) = link::by_pending_username(store, &claims.provider, &username)? else { return Ok(()) };
-    // If a relink made the other account's link pending, that link is meant for an earlier holder of the username, so
-    // there is no conflict.
+    // If the other account's link was used before, it is only pending because the provider's accounts were relinked. It
+    // belongs to someone who had this username earlier, so there is no conflict.
     if link::find(&other, &claims.provider).is_some_and(link::was_used) {
         return Ok(());
     }
     refuse(because::linked_twice(&user(record).username, &user(&other).username))
 }
 
-/// Refuses a sign-in through a link made by release 0.2.0, unless the person's SIS id or username matches the account.
-/// A missing SIS id never matches.
+/// If release 0.2.0 linked this account to the identity provider, refuses the sign-in unless the person's SIS id or
+/// username matches the account. A missing SIS id never matches.
 pub(super) fn check_old_link(record: &UserRecord, claims: &SignInWithClaims) -> Result<()> {
     let is_unchecked =
         link::find(record, &claims.provider).is_some_and(|link| link.linked_at_ms == 0 && link.username.is_empty());
@@ -127,16 +127,16 @@ fn require_username_suffices(user: &User, claims: &SignInWithClaims) -> Result<(
     Ok(())
 }
 
-/// Returns true if `username` matches a username in the account's links. If no link has a username, `username` must
-/// match the account's own username. This check stops a different person from getting into the account through a second
-/// provider.
+/// Returns true if `username` is the account's username at one of its linked identity providers. If no such username is
+/// stored, compares with the account's Lectern username instead. This stops a different person from getting into the
+/// account through a second provider.
 fn username_agrees(record: &UserRecord, username: &str) -> bool {
     let mut linked = record.identities.iter().map(|link| &link.username).filter(|name| !name.is_empty()).peekable();
     if linked.peek().is_none() { user(record).username == username } else { linked.any(|name| name == username) }
 }
 
-/// Returns true if an administrator's relink produced a pending link that has no username. In that case, only the
-/// account's SIS id identifies the owner.
+/// Returns true if the account is waiting to be relinked to `provider`, and its username there is unknown. In that
+/// case, only the account's SIS id identifies the owner.
 fn is_relinked_by_id(record: &UserRecord, provider: &str) -> bool {
     link::find(record, provider)
         .is_some_and(|link| link.subject.is_empty() && link.username.is_empty() && !link.by_admin)

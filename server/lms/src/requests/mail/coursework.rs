@@ -46,7 +46,8 @@ pub(super) fn grade(
     ctx.email_once(user_id, Content::about(assignment, topic, ctx.subject.into(), at_ms))
 }
 
-/// Returns a reminder if the assignment is due within a day and the student has no work for it.
+/// Returns a reminder email if the assignment is due within a day, and the student has no submission, score or running
+/// quiz attempt for it.
 pub(super) fn reminder(
     ctx: &TaskContext<'_>,
     assignment: &AssignmentRecord,

@@ -22,8 +22,8 @@ pub(super) fn emails(ctx: &TaskContext<'_>, id: &str) -> Result<Batch> {
 
 /// Returns the emails about an assignment's extension requests.
 ///
-/// An instructor gets a single email for all requests that arrived since the previous email. If the late rule granted a
-/// request automatically, no email is needed, because the student saw the answer at once.
+/// An instructor gets a single email for all requests that arrived since the previous email. Automatically granted
+/// requests need no email, because the student saw the answer at once.
 fn extension_emails(ctx: &TaskContext<'_>, assignment: &AssignmentRecord) -> Result<Batch> {
     let id = &assignment.assignment_id;
     let (prefix, limit) = (key1(&ctx.course.course_id), limits::STUDENTS_COUNTED);

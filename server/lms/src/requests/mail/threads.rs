@@ -12,7 +12,7 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, StoreResult, levels};
 
-/// How many of a thread's latest messages are searched.
+/// How many of a thread's latest messages are searched for a question or answer to send an email about.
 const MAX_MESSAGES_SEARCHED: usize = 20;
 
 /// Returns the emails about a thread.
@@ -34,7 +34,7 @@ pub(super) fn emails(ctx: &TaskContext<'_>, thread_id: &str) -> Result<Batch> {
         if let Some(regrade) = decided {
             emails.extend(decision_emails(ctx, &thread, regrade)?);
         }
-        // The message that explains a decision needs no email of its own.
+        // If the staff's answer only explains a regrade decision, the email about the decision already covers it.
         let answer = answer_email(ctx, &thread, &messages)?;
         emails.extend(answer.filter(|answer| decided.is_none_or(|regrade| answer.at_ms > regrade.decided_at_ms)));
     }
@@ -73,7 +73,8 @@ fn answer_email(
     ctx.email_once(asker, content)
 }
 
-/// Returns emails to the students of a decided regrade request who haven't read the thread to its end.
+/// Returns emails that tell the affected students that a regrade request was decided. Skips students who have already
+/// read the whole thread.
 fn decision_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, regrade: &RegradeRecord) -> Result<Vec<Email>> {
     let Some(assignment) = ctx.assignment(&thread.assignment_id)? else { return Ok(Vec::new()) };
     let (topic, mail_id) = (Topic::Decided(Request::Regrade), ctx.mail_id("decision", &thread.thread_id));
@@ -90,8 +91,8 @@ fn decision_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, regrade: &Regra
 
 /// Returns emails to the staff if a student's question or regrade request is waiting for them.
 ///
-/// Only the asker's messages count, so a discussion among classmates sends no further email. The emails leave out the
-/// asker's name and title, because the thread may be private or anonymous.
+/// Only messages from the student who asked trigger an email, so a discussion among classmates sends none. The emails
+/// leave out the student's name and the thread's title, because the thread may be private or anonymous.
 fn staff_emails(ctx: &TaskContext<'_>, thread: &ThreadRecord, messages: &[ThreadMessageRecord]) -> Result<Batch> {
     let asker = &*thread.author_user_id;
     let is_waiting = match &thread.regrade {

@@ -16,7 +16,7 @@ use crate::store::{Order, StoreExt, StoreResult, limits, tables};
 /// The maximum number of pending requests to count per course.
 const MAX_COUNTED: usize = 500;
 
-/// Returns an instructor's notifications: one for each assignment with pending requests.
+/// Returns an instructor's notifications: one for each assignment with pending extension requests.
 pub(super) fn requested(view: &View<'_>, access: &CourseAccess) -> StoreResult<Vec<Notification>> {
     if !access.is_instructor() {
         return Ok(Vec::new());
@@ -33,7 +33,7 @@ pub(super) fn requested(view: &View<'_>, access: &CourseAccess) -> StoreResult<V
     Ok(found.into_values().collect())
 }
 
-/// Returns a student's notifications about declined requests.
+/// Returns a student's notifications about declined extension requests.
 pub(super) fn declined(
     view: &View<'_>,
     access: &CourseAccess,

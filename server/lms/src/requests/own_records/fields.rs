@@ -3,7 +3,7 @@
 use lectern_proto::v1::own_field::Value;
 use lectern_proto::v1::{FileRef, OwnField, OwnRecord};
 
-/// A record under construction.
+/// A builder for one record of a user's personal data export.
 pub(super) struct Record(pub(super) OwnRecord);
 
 impl Record {
@@ -20,8 +20,7 @@ impl Record {
         self.field(name, Some(Value::Text(text.into())))
     }
 
-    /// Adds an enum value as text. The text is the value's name in the API definition, without `prefix` and in lower
-    /// case.
+    /// Adds an enum value as lower-case text without `prefix`. For example, `ENROLLMENT_STATE_ACTIVE` becomes `active`.
     pub(super) fn variant(self, name: &str, variant: &str, prefix: &str) -> Self {
         self.text(name, variant.trim_start_matches(prefix).to_lowercase())
     }

@@ -1,4 +1,4 @@
-//! Lists everything that is stored about the caller, for `own-data`.
+//! Lists everything that is stored about the caller, for the personal data export (the `own-data` command).
 //!
 //! The listing reads the tables directly, so it also finds work that no screen shows any more. This includes work in
 //! courses that the caller has left, work in unpublished courses and assignments, and work from before a change of
@@ -63,14 +63,14 @@ pub(crate) const BY_ASSIGNMENT_AND_PERSON: &[Table] = &[
     Table::Counted,
 ];
 
-/// A range of rows that may be about the caller.
+/// A key range of one table, which is scanned for data about the caller.
 struct Source {
     table: Table,
     prefix: Vec<u8>,
     owner: Owner,
 }
 
-/// The record that a range of rows belongs to.
+/// The assignment or thread, if any, that the rows of a `Source` belong to.
 #[derive(Clone, Copy)]
 enum Owner {
     None,
@@ -80,7 +80,7 @@ enum Owner {
     Thread(u64),
 }
 
-/// One part of the listing: either the caller's account or one course. A page never spans two scopes.
+/// One part of a personal data export: either the caller's account or one course. A page never spans two scopes.
 #[derive(Default)]
 struct Scope {
     /// Empty if the scope is the caller's account.
@@ -91,8 +91,8 @@ struct Scope {
 
 /// Returns a page of the caller's records.
 ///
-/// A page token starts with the id of a scope. If the page starts partway through that scope, the token also holds a
-/// table number and the last key read.
+/// A page token starts with the id of the course to list, or `NO_ID` for the caller's account. If the page starts
+/// partway through that course or account, the token also holds a table number and the last key read.
 pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) -> Result<v1::ListOwnRecordsResponse> {
     let user_id = &view.actor.user()?.user_id;
     let mut scope_ids = vec![NO_ID.to_owned()];
@@ -112,8 +112,8 @@ pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) ->
     Ok(v1::ListOwnRecordsResponse { records, next_page_token: to_hex(&next) })
 }
 
-/// Returns true if the thread is a similarity case that the caller may not read. Even the thread's author can lose
-/// access to the case.
+/// Returns true if the thread is a similarity case (about suspected copying) that the caller may not read. Even the
+/// thread's author can lose access to it.
 fn is_hidden_case(view: &View<'_>, thread: &ThreadRecord) -> Result<bool> {
     Ok(cases::may_read(view.store, thread, view.actor.user_id(), view.actor.rights().admin)? == Some(false))
 }
@@ -144,7 +144,8 @@ impl Scope {
             let (assignment_id, owner) = (&assignment.assignment_id, Owner::Assignment(scope.assignments.len()));
             scope.add(BY_ASSIGNMENT_AND_PERSON, &key2(assignment_id, user_id), owner);
             if let Some(set_id) = team::set_of(view.store, assignment_id)? {
-                // The caller may have contributed to a team's draft and then left that team.
+                // Scan the drafts of every team, because the caller may have contributed to one and then left that
+                // team.
                 for (key, _) in view.store.prefix(tables::Teams, &key1(&set_id), None, Order::Ascending, usize::MAX)? {
                     scope.add(&[Table::DraftRevisions], &key2(assignment_id, &key[ID_BYTES..]), owner);
                 }

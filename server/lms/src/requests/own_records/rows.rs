@@ -20,7 +20,8 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{StoreExt, decode};
 
-/// The offset of the student's id in a key of the `Accesses` table. The course, the day and the reader come first.
+/// The offset of the student's id in a key of the `Accesses` table. It follows the course id, the day, and the id of
+/// the staff member who read the student's work.
 const STUDENT_OF_ACCESS: usize = 2 * ID_BYTES + size_of::<i64>();
 
 /// Returns the exported records for a row. Returns no records if the row is about somebody else.
@@ -157,7 +158,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         Table::Accesses if is_caller_at(STUDENT_OF_ACCESS) => {
             let (access, id) = (decode::<AccessRecord>(table, value)?, &key[STUDENT_OF_ACCESS + ID_BYTES..]);
             let record = Record::new("read_by_staff").text("assignment", slug(id)).time("at", access.first_at_ms);
-            // The access log hides its entries for anonymously graded assignments from everybody.
+            // Leave out reads of anonymously graded work, which the access log also hides from everybody.
             Some(record).filter(|_| !assignment(id).is_some_and(anonymous::is_active))
         }
         Table::ExtensionRequests => {
@@ -346,7 +347,7 @@ fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRe
     Ok(records)
 }
 
-/// Returns a record of which attempt counts and who chose that attempt. The record is omitted if a quiz hides which
+/// Exports which of the caller's attempts counts for the grade, and who chose it. Returns `None` if a quiz hides which
 /// attempt scored better.
 fn counted_attempt(view: &View<'_>, scope: &Scope, assignment: &AssignmentRecord) -> Result<Option<Record>> {
     let access = CourseAccess { course: scope.course.clone(), enrollment: None, admin: false };

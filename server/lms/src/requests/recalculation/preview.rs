@@ -1,7 +1,7 @@
 //! Previews how changes to the grading rules would affect grades, one page of students at a time.
 //!
-//! For each page, the real commands run on a temporary overlay. The recalculations that they trigger then run for that
-//! page's students. Finally, the old and new gradebook rows are compared.
+//! For each page, the real commands run on a temporary overlay of the store, so nothing is saved. The grades of that
+//! page's students are then recalculated, and their old and new gradebook rows are compared.
 
 use std::cmp::Ordering;
 
@@ -34,7 +34,8 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, decode, lookup};
 
-/// The number of enrolments per page. Callers can't choose it, because small pages would reveal anonymous scores.
+/// The number of enrolments per page. Callers can't choose it: with a very small page, the counts of changed scores
+/// would reveal whose anonymously graded score changed.
 const PAGE: usize = 500;
 /// The maximum number of changes in one preview.
 const MAX_CHANGES: usize = 1_000;
@@ -81,7 +82,8 @@ pub fn preview_rule_changes(
     })
 }
 
-/// Runs a change's handler. Returns true if the change lets posted grades fall.
+/// Applies a rule change by calling its normal request handler. Returns true if the request allows lowering grades that
+/// are already posted.
 fn apply_change(tx: &mut Tx<'_, '_>, change: &v1::RuleChange) -> Result<bool> {
     let Some(request) = &change.request else { return refuse(because::unknown_rule_change()) };
     match request {
@@ -159,7 +161,7 @@ fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
     }
 }
 
-/// A course before or after the changes.
+/// A course's grading data, either before or after the previewed rule changes.
 struct State<'a> {
     store: &'a dyn Store,
     ledger: Ledger,
@@ -176,9 +178,11 @@ impl State<'_> {
 struct Comparison<'a> {
     before: State<'a>,
     after: State<'a>,
-    /// The assignments that are published after the changes, each with its points possible before the changes.
+    /// The assignments that are published once the changes are applied. Each is paired with the points that it was
+    /// worth before.
     columns: Vec<(AssignmentRecord, i64)>,
-    /// If true, the preview reports all frozen grades. Otherwise it only reports newly frozen grades.
+    /// Whether to also report grades that were already frozen before the changes. A frozen grade keeps its score
+    /// although the rules would lower it.
     counts_all_frozen: bool,
     response: v1::PreviewRuleChangesResponse,
 }
@@ -257,7 +261,8 @@ fn direction((old, old_possible): (Cell, i64), (new, new_possible): (Cell, i64))
         (None, Some(_)) | (Some(_), None) => Ordering::Greater,
         (Some(before), Some(after)) if old_possible == new_possible || old_possible == 0 => after.cmp(&before),
         (Some(before), Some(after)) => {
-            // Compare in the coarser scale, and allow for its rounding.
+            // The points possible have changed, so compare the two fractions by cross-multiplying. Ignore a difference
+            // that rounding on the scale with fewer points could explain.
             let difference =
                 i128::from(after) * i128::from(old_possible) - i128::from(before) * i128::from(new_possible);
             let rounding = i128::from(old_possible.max(new_possible));

@@ -15,9 +15,11 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 use crate::store::words::{because, names, trail};
 
-/// Stores work as a student's next attempt. It is tested, graded and compared like any other.
+/// Submits work on a student's behalf, as their next attempt. It is tested, graded and checked for similarity like any
+/// other submission.
 ///
-/// The accepted types and file limits apply. The dates only decide lateness, and the attempt limit doesn't apply.
+/// The assignment's submission types and file limits apply, but its attempt limit doesn't. Its dates only decide
+/// whether the work is late.
 pub(crate) fn submit_for_student(
     tx: &mut Tx<'_, '_>,
     request: &v1::SubmitForStudentRequest,
@@ -25,7 +27,7 @@ pub(crate) fn submit_for_student(
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(&*tx.store, &access, &request.assignment)?;
     if anonymous::is_active(&assignment) {
-        // The staff member who submits the work knows whose it is, which defeats anonymous grading.
+        // Only instructors may do this under anonymous grading, because whoever submits the work knows whose it is.
         access.require_instructor()?;
     }
     let student = enrollment::require_student(&*tx.store, &access, &request.user)?;

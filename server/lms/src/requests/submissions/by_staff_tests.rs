@@ -43,7 +43,7 @@ fn submission(class: &Class, who: &str) -> v1::Submission {
 }
 
 #[test]
-fn stated_time_decides_lateness() {
+fn submission_time_given_by_staff_decides_lateness() {
     let mut class = class();
     assert!(submit(&mut class, "tom", request()).unwrap().late);
     let submitted_at_ms = Some(class.world.now_ms - 2 * HOUR_MS);
@@ -52,7 +52,7 @@ fn stated_time_decides_lateness() {
 }
 
 #[test]
-fn submission_records_staff_member() {
+fn staff_member_who_submitted_is_recorded() {
     let mut class = class();
     submit(&mut class, "tom", request()).unwrap();
     let by_staff = submission(&class, "ada").by_staff.unwrap();
@@ -63,7 +63,7 @@ fn submission_records_staff_member() {
 }
 
 #[test]
-fn files_belong_to_the_student() {
+fn files_uploaded_by_staff_belong_to_the_student() {
     let mut class = class();
     let upload_id = class.upload("tom", &[("main.py", &b"print(1)"[..])]);
     submit(&mut class, "tom", v1::SubmitForStudentRequest { text: String::new(), upload_id, ..request() }).unwrap();
@@ -73,7 +73,7 @@ fn files_belong_to_the_student() {
 }
 
 #[test]
-fn rejects_bad_requests() {
+fn invalid_or_unauthorised_staff_submissions_are_rejected() {
     let mut class = class();
     let (upload_id, future) = (class.upload("tom", &[("main.exe", &b"MZ"[..])]), Some(class.world.now_ms + HOUR_MS));
     assert_eq!(submit(&mut class, "bob", request()).unwrap_err(), "WRONG_ROLE");

@@ -11,7 +11,7 @@ use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// The number of a course's newest threads that are read.
+/// The maximum number of threads to search for answers, starting with the course's newest.
 const MAX_THREADS: usize = 2_000;
 /// The number of messages that are read from the start of a thread.
 const MAX_MESSAGES: usize = 20;
@@ -48,13 +48,15 @@ pub(crate) fn for_tutor(
     Ok(answers)
 }
 
-/// Returns a thread's answer, or `None` if it has none or its question is hidden.
+/// Returns a thread's question with the answers that staff wrote or endorsed. Returns `None` if there is no such
+/// answer, or if the question is hidden.
 fn read(store: &dyn Store, thread: &ThreadRecord) -> StoreResult<Option<v1::StaffAnswer>> {
     let rows = store.records(tables::ThreadMessages, &key1(&thread.thread_id), None, Order::Ascending, MAX_MESSAGES)?;
     let mut messages = rows.into_iter().map(|(_, message)| message);
     let is_shown = |message: &ThreadMessageRecord| message.hidden_by_user_id.is_empty() && !message.held;
     let Some(first) = messages.next().filter(is_shown) else { return Ok(None) };
-    // Staff withdraw a published answer by removing its endorsement.
+    // If staff published this thread as a question and answer, only endorsed messages count. This lets staff withdraw
+    // the answer by removing its endorsement.
     let is_answer = |message: &ThreadMessageRecord| {
         !message.endorsed_by_user_id.is_empty() || (message.from_staff && !thread.published)
     };
@@ -109,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn includes_only_public_staff_messages() {
+    fn tutor_gets_only_public_staff_messages() {
         let mut class = class();
         let visibility = ThreadVisibility::Private.into();
         let private = ask(&mut class, "bob", v1::CreateThreadRequest { visibility, ..Default::default() });
@@ -123,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn skips_hidden_messages() {
+    fn tutor_does_not_get_hidden_messages() {
         for message in [1, 2] {
             let mut class = class();
             let number = ask(&mut class, "bob", public(""));
@@ -136,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn skips_unpublished_assignment() {
+    fn tutor_gets_no_answers_about_unpublished_assignment() {
         let mut class = class();
         class.assignment("hw1", 10, |_| {});
         let number = ask(&mut class, "bob", public("hw1"));

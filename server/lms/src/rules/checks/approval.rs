@@ -1,8 +1,8 @@
 //! Approvals, which allow network access while a runner prepares a checker's tests.
 //!
-//! An approval applies to one bundle (a checker's uploaded files). A corrected bundle inherits the approval if its
-//! setup digest is unchanged. The server doesn't have to trust this client-supplied digest: runners still prepare from
-//! the approved files, so the corrected files never get network access.
+//! An approval applies to one bundle (a checker's uploaded files). A later upload inherits the approval if the digest
+//! of its setup files is unchanged. The client supplies that digest, but the server doesn't have to trust it: runners
+//! still run the setup from the approved bundle, so the new files never get network access.
 
 use lectern_proto::internal::v1::CheckerVersionRecord;
 use lectern_proto::v1::{CheckerSettings, SetCheckerRequest};
@@ -14,7 +14,8 @@ use crate::store::keys::{key1, key2};
 use crate::store::levels::PREPARATION;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Returns the version of the bundle whose approval newly uploaded tests can inherit, or 0 if there is none.
+/// Checks whether newly uploaded tests can inherit the approval of an earlier upload. Returns the version of that
+/// earlier upload, or 0 if they can't.
 pub(crate) fn inheritable(
     tx: &Tx<'_, '_>,
     assignment_id: &str,
@@ -34,9 +35,9 @@ pub(crate) fn inheritable(
     })
 }
 
-/// Grants or revokes the approval of all checker versions that use the files of `bundle`. Earlier versions are
-/// included, because they may still have waiting checks. A version that names an image other than `image` is not
-/// granted approval.
+/// Grants or revokes the approval of all checker versions that use the uploaded files `bundle`. Earlier versions are
+/// included, because they may still have waiting checks. A version that uses a container image other than `image` is
+/// not granted approval.
 pub(crate) fn set(
     tx: &mut Tx<'_, '_>,
     assignment_id: &str,
@@ -56,8 +57,8 @@ pub(crate) fn set(
     if approved { Ok(()) } else { bundle::release_approved(tx, assignment_id, bundle) }
 }
 
-/// Drops a version's inherited approval, so that its checks wait until its own files are approved. In a trusted course,
-/// the files are approved immediately.
+/// Removes the approval that a checker version inherited from an earlier upload. Its checks then wait until its own
+/// files are approved. If the course is trusted, the files are approved immediately.
 pub(crate) fn require(
     tx: &mut Tx<'_, '_>,
     assignment_id: &str,

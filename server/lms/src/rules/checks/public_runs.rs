@@ -1,4 +1,4 @@
-//! Runs of the public tests on files that were not submitted.
+//! The life cycle of a public run, in which a student runs the public tests on files without submitting them.
 //!
 //! ```text
 //! uploading ──► waiting ──► running ──► checked or failed ──► deleted
@@ -6,9 +6,9 @@
 //!                  └── once ───┘
 //! ```
 //!
-//! A runner leases a run as it leases a check, and can't tell them apart. Every state has a time limit, so a run is
-//! deleted even if its owner and its runner both vanish. The owner's quota row holds the id of their latest run, and is
-//! kept after that run is deleted.
+//! To a runner, a public run looks just like the check of a submission, and is leased in the same way. Every state has
+//! a time limit, so a run is deleted even if the student and the runner both vanish. The student's row in `RunQuotas`
+//! holds the id of their latest run, and is kept after that run is deleted.
 
 use lectern_proto::internal::v1::{
     CheckLeaseRecord, PublicRunRecord, ScheduleRecord, UploadRecord, schedule_record::What,
@@ -22,14 +22,15 @@ use crate::rules::{schedule, stored_files};
 use crate::store::keys::{key1, key2};
 use crate::store::{StoreExt, StoreResult, tables};
 
-/// How long a run may upload or wait, and how long its result is kept.
+/// How long a public run may stay in the uploading or waiting state, and how long its result is kept.
 const STATE_TIMEOUT_MS: i64 = 10 * 60 * 1000;
 /// How often an unfinished run is tested for a timeout or a dead runner.
 const WATCH_INTERVAL_MS: i64 = 30_000;
-/// The number of leases after which a run fails.
+/// How many times a public run is handed to a runner before it is marked as failed.
 const MAX_TRIES: u32 = 2;
 
-/// Stores a new run, counts it towards the quota, and deletes the owner's earlier run.
+/// Stores a new public run and counts it towards the student's daily quota. Deletes their previous run for the same
+/// assignment.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<()> {
     let key = public_run::quota_key(run);
     let mut quota = public_run::quota(&*tx.store, &key, tx.now_ms())?;
@@ -44,7 +45,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<(
     Ok(())
 }
 
-/// Moves a run to another state, and updates the queue and the runner's list.
+/// Moves a public run to another state. Also updates the queue of waiting runs, and the runner's list of leased runs.
 pub(crate) fn set_state(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, state: CheckState) -> StoreResult<()> {
     leave_state(tx, &run)?;
     run.set_state(state);
@@ -78,7 +79,8 @@ fn delete_files(tx: &mut Tx<'_, '_>, run: &mut PublicRunRecord) -> StoreResult<(
     Ok(())
 }
 
-/// Leases a waiting run to one of the actor's processes. Fails the run instead if its tests were withdrawn.
+/// Leases a waiting public run to a process of the calling runner. If the public tests are no longer available, marks
+/// the run as failed and returns `None`.
 pub(crate) fn grant(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, process: &str) -> StoreResult<Option<CheckLease>> {
     let mut lease = CheckLease { check_id: run.run_id.clone(), ..CheckLease::default() };
     public_run::fill_lease(&*tx.store, &run, &mut lease)?;
@@ -98,8 +100,8 @@ pub(crate) fn grant(tx: &mut Tx<'_, '_>, mut run: PublicRunRecord, process: &str
     Ok(Some(lease))
 }
 
-/// Ends a run's lease. If there is no report, the run is retried, or fails after `MAX_TRIES` tries. An empty `failure`
-/// then means that the runner stopped responding.
+/// Ends a runner's lease on a public run. Without a `report`, the run is retried, or fails after `MAX_TRIES` tries.
+/// `failure` is the runner's error message, and is empty if the runner stopped responding.
 pub(crate) fn end_lease(
     tx: &mut Tx<'_, '_>,
     run: PublicRunRecord,
@@ -144,7 +146,7 @@ fn schedule_watch(tx: &mut Tx<'_, '_>, run_id: &str, at_ms: i64) {
     schedule::at(tx, at_ms, &key2("run ", run_id), ScheduleRecord { what });
 }
 
-/// Runs the scheduled job that enforces the time limit of a run's state.
+/// A scheduled job that retries, fails or deletes a public run that has been in one state too long or lost its runner.
 pub(crate) fn watch(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
     let Some(run) = public_run::find(&*tx.store, run_id)? else { return Ok(()) };
     let (now_ms, timeout_ms) = (tx.now_ms(), run.since_ms + STATE_TIMEOUT_MS);
@@ -165,7 +167,7 @@ pub(crate) fn watch(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()> {
     Ok(())
 }
 
-/// Runs the scheduled job that deletes a quota's row once it has no recent run.
+/// A scheduled job that deletes a student's `RunQuotas` row once none of their runs count towards the daily quota.
 pub(crate) fn expire_quota(tx: &mut Tx<'_, '_>, key: Vec<u8>) -> StoreResult<()> {
     let quota = public_run::quota(&*tx.store, &key, tx.now_ms())?;
     if quota.begun_at_ms.is_empty() {
