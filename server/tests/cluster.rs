@@ -384,7 +384,7 @@ fn trap_21_largest_commands_reach_followers() {
 
 #[test]
 fn small_command_overtakes_queued_chunks() {
-    const CHUNKS: usize = 40;
+    const CHUNKS: usize = 120;
     const SMALL: &str = "01K4ZZZZZZZZZZZZZZZZZZZZZ1";
     let mut cluster = Cluster::start_steady(10_000);
     let leader = cluster.await_leader();

@@ -5,7 +5,7 @@ mod git;
 use std::fs;
 
 use lectern_tests::cluster::TIMEOUT;
-use lectern_tests::{Class, Person, RunResult, wait};
+use lectern_tests::{Class, Cluster, Person, RunResult, wait};
 use serde_json::Value;
 
 fn submit(student: &Person, file: &str) -> Value {
@@ -14,7 +14,7 @@ fn submit(student: &Person, file: &str) -> Value {
 
 /// Starts a class with the assignment `hw1`, and waits until the leader has set the receipt signing key.
 fn class(nodes: u32) -> Class {
-    let class = Class::with_nodes(nodes);
+    let class = Class::with_cluster(Cluster::bootstrap(nodes).with_slow_uploads());
     class.await_git_history();
     class.assignment("hw1", &[]);
     wait::until("a key for receipts", TIMEOUT, || {

@@ -16,7 +16,8 @@ const REAL_PDF: &str = "/usr/share/doc/shared-mime-info/shared-mime-info-spec.pd
 /// Kills the leader twice, and then all nodes at once.
 #[test]
 fn course_workflow_survives_node_crashes() {
-    let mut cluster = Cluster::start();
+    let mut cluster = Cluster::bootstrap(3).with_slow_uploads();
+    cluster.start_all();
     let admin = cluster.admin();
     let instructor = cluster.account(&admin, "noether", "Emmy Noether");
     set_up_the_course(&cluster, &admin, &instructor);

@@ -2,7 +2,7 @@
 //! own terminal. The leader is killed while the student writes a draft, during an upload, and during grading.
 
 use lectern_tests::Class;
-use lectern_tests::cluster::make_file;
+use lectern_tests::cluster::{Cluster, make_file};
 use lectern_tests::terminal::{Exit, TIMEOUT, Terminal};
 use lectern_tests::wait;
 
@@ -12,7 +12,7 @@ const UPLOAD_BYTES: usize = 12 * 1024 * 1024;
 
 #[test]
 fn draft_upload_and_grade_survive_leader_crashes() {
-    let mut class = Class::with_nodes(3);
+    let mut class = Class::with_cluster(Cluster::bootstrap(3).with_slow_uploads());
     class.assignment("hw1", &["--points", "100"]);
     let work = class.cluster.path("person-files");
     std::fs::create_dir_all(&work).expect("the folder is writable");

@@ -383,7 +383,9 @@ fn staff_have_only_student_rights_over_ssh() {
 
 #[test]
 fn submission_is_atomic_when_sshd_or_nodes_crash() {
-    let Some(mut gate) = Gate::installed(|| Cluster::bootstrap(3)).map(Gate::with_key) else { return };
+    let Some(mut gate) = Gate::installed(|| Cluster::bootstrap(3).with_slow_uploads()).map(Gate::with_key) else {
+        return;
+    };
     for kills_sshd in [true, false] {
         let mut ssh = gate.start("submit cs101/hw1");
         ssh.stdin.as_mut().unwrap().write_all(b"Half an essay").unwrap();

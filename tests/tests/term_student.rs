@@ -10,7 +10,7 @@
 
 use std::fs;
 
-use lectern_tests::cluster::make_file;
+use lectern_tests::cluster::{Cluster, make_file};
 use lectern_tests::terminal::Exit;
 use lectern_tests::{Class, Person};
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ const UNREACHABLE_ADDRESS: &str = "127.0.0.1:9";
 
 #[test]
 fn student_completes_full_term() {
-    let mut class = Class::with_nodes(3);
+    let mut class = Class::with_cluster(Cluster::bootstrap(3).with_slow_uploads());
     let code = set_up_course(&class);
     let grace = class.cluster.account(&class.admin, "grace", "Grace Hopper").with_program("lectern-student");
     join_course(&mut class, &grace, &code);

@@ -31,6 +31,8 @@ const MAX_PAUSE: Duration = Duration::from_millis(100);
 
 /// Decides when a file chunk may be proposed.
 pub(super) struct ChunkPace {
+    /// Held by the chunk that is next in line, so that waiting chunks don't all wake up together.
+    turn: tokio::sync::Mutex<()>,
     in_flight: Arc<Semaphore>,
     /// The configured rate limit.
     cap: Throttle,
@@ -41,16 +43,18 @@ pub(super) struct ChunkPace {
 
 #[derive(Default)]
 struct Latencies {
-    /// A moving average of the latency of commands while nothing is uploaded.
+    /// A moving average of the latency of other commands. Uploads never raise it.
     usual: Option<Duration>,
-    /// When a command was last slow during an upload.
-    slow_at: Option<Instant>,
+    /// When the latest backoff began.
+    backoff_at: Option<Instant>,
     last_chunk: Duration,
+    last_chunk_ended_at: Option<Instant>,
 }
 
 impl ChunkPace {
     pub(super) fn new(max_mib_per_second: u64) -> Self {
         Self {
+            turn: tokio::sync::Mutex::default(),
             in_flight: Arc::new(Semaphore::new(BYTES_IN_FLIGHT as usize)),
             cap: Throttle::new(max_mib_per_second),
             backoff: Throttle::new(BACKOFF_MIB_PER_SECOND),
@@ -66,26 +70,34 @@ impl ChunkPace {
 
     /// Records the latency of a command other than a chunk.
     pub(super) fn record_command(&self, latency: Duration, now: Instant) {
-        let is_uploading = self.in_flight.available_permits() < BYTES_IN_FLIGHT as usize;
         let mut latencies = self.latencies();
+        let overlaps_upload = self.in_flight.available_permits() < BYTES_IN_FLIGHT as usize
+            || latencies.last_chunk_ended_at.is_some_and(|ended_at| now.saturating_duration_since(ended_at) < latency);
         let usual = latencies.usual.unwrap_or(latency);
-        if !is_uploading {
+        if !overlaps_upload || latency <= usual {
             // Clamp outliers, such as the import of a large roster.
             latencies.usual = Some((usual * 7 + latency.min(usual * 2)) / 8);
         } else if latency > usual * SLOW_FACTOR {
-            latencies.slow_at = Some(now);
+            latencies.backoff_at = Some(now);
         }
     }
 
     /// Records the time between proposing a chunk and applying it.
-    pub(super) fn record_chunk(&self, latency: Duration) {
-        self.latencies().last_chunk = latency;
+    pub(super) fn record_chunk(&self, latency: Duration, now: Instant) {
+        let mut latencies = self.latencies();
+        (latencies.last_chunk, latencies.last_chunk_ended_at) = (latency, Some(now));
+    }
+
+    /// Slows uploads down, just as a slow command does.
+    pub(super) fn back_off(&self, now: Instant) {
+        self.latencies().backoff_at = Some(now);
     }
 
     /// Waits until a chunk of this size may be proposed. Hold the permit until the proposal ends.
     ///
     /// The chunk only counts against the rate limits after the wait, so a cancelled call does not delay others.
     pub(super) async fn admit(&self, bytes: usize) -> OwnedSemaphorePermit {
+        let _turn = self.turn.lock().await;
         let weight = 1 + (BACKOFF_WEIGHT - 1) * self.backoff_percent(Instant::now()) / 100;
         let permits = u32::try_from(bytes).unwrap_or(u32::MAX).saturating_mul(weight).min(BYTES_IN_FLIGHT);
         let permit = self.in_flight.clone().acquire_many_owned(permits).await.expect("the semaphore is never closed");
@@ -111,8 +123,8 @@ impl ChunkPace {
 
     /// Returns 100 right after a slow command, falling to 0 within `RECOVERY`.
     fn backoff_percent(&self, now: Instant) -> u32 {
-        let Some(slow_at) = self.latencies().slow_at else { return 0 };
-        let remaining = RECOVERY.saturating_sub(now.saturating_duration_since(slow_at));
+        let Some(began) = self.latencies().backoff_at else { return 0 };
+        let remaining = RECOVERY.saturating_sub(now.saturating_duration_since(began));
         u32::try_from(100 * remaining.as_millis() / RECOVERY.as_millis()).expect("a percentage fits in 32 bits")
     }
 
@@ -152,7 +164,7 @@ mod tests {
     #[tokio::test]
     async fn uploads_run_at_full_speed_while_commands_are_fast() {
         let (pace, now) = after_command(6 * MS);
-        pace.record_chunk(8 * MS);
+        pace.record_chunk(8 * MS, now);
         let permits: Vec<_> = std::iter::from_fn(|| try_admit(&pace, CHUNK_BYTES)).collect();
         assert_eq!(permits.len(), 8);
         assert_eq!(pace.charge(1 << 30, now), Duration::ZERO);
@@ -169,9 +181,9 @@ mod tests {
     #[tokio::test]
     async fn pause_between_chunks_fades_over_time() {
         let (pace, now) = after_command(7 * MS);
-        pace.record_chunk(Duration::from_secs(9));
+        pace.record_chunk(Duration::from_secs(9), now);
         assert_eq!(pace.pause(now), MAX_PAUSE);
-        pace.record_chunk(8 * MS);
+        pace.record_chunk(8 * MS, now);
         assert_eq!([0, 1, 2].map(|halves| pace.pause(now + RECOVERY / 2 * halves)), [8 * MS, 4 * MS, Duration::ZERO]);
     }
 
@@ -181,6 +193,19 @@ mod tests {
         pace.record_command(Duration::from_secs(9), now);
         assert_eq!(pace.backoff_percent(now), 0);
         assert!(pace.latencies().usual < Some(3 * MS), "one outlier barely moves the average");
+    }
+
+    #[tokio::test]
+    async fn command_delayed_by_the_last_chunk_causes_backoff() {
+        let (pace, now) = after_command(2 * MS);
+        pace.record_chunk(8 * MS, now);
+        pace.record_command(9 * MS, now + MS);
+        assert_eq!(pace.backoff_percent(now + MS), 100);
+    }
+
+    #[tokio::test]
+    async fn fast_command_during_upload_lowers_usual_latency() {
+        assert!(after_command(MS).0.latencies().usual < Some(2 * MS));
     }
 
     #[tokio::test]

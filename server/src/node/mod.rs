@@ -314,6 +314,11 @@ impl Node {
         }
         let is_chunk = matches!(command.body, Some(Body::PutChunk(_)));
         let permit = if is_chunk {
+            // The log must keep the entries after a snapshot until the snapshot has arrived. At full speed, uploads would
+            // fill the log first, and the peer would need another snapshot.
+            if self.shared.board.stats().is_sending_snapshot() {
+                self.shared.chunk_pace.back_off(Instant::now());
+            }
             let admitted = tokio::time::timeout(PROPOSAL_DEADLINE, self.shared.chunk_pace.admit(size)).await;
             let permit = admitted.map_err(|_| NodeError::Busy)?;
             // All nodes may have been suspended while the chunk was waiting. Such an outage must be recorded before the
@@ -335,8 +340,8 @@ impl Node {
         let outcome = self.submit(command.encode_to_vec(), permit).await;
         let now = Instant::now();
         if is_chunk {
-            self.shared.chunk_pace.record_chunk(now - began);
-        } else if outcome.is_ok() {
+            self.shared.chunk_pace.record_chunk(now - began, now);
+        } else if matches!(outcome, Ok(_) | Err(NodeError::OutcomeUnknown)) {
             self.shared.chunk_pace.record_command(now - began, now);
         }
         outcome

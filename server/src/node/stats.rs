@@ -148,6 +148,11 @@ impl Stats {
         TransferGuard { id, transfer, stats: self.clone() }
     }
 
+    /// Returns true while this node sends a snapshot to a peer.
+    pub(crate) fn is_sending_snapshot(&self) -> bool {
+        lock(&self.transfers).values().any(|transfer| transfer.sending)
+    }
+
     /// Returns the recent leadership changes, oldest first.
     pub(crate) fn leadership_changes(&self) -> Vec<LeadershipChange> {
         lock(&self.changes).iter().copied().collect()

@@ -6,6 +6,13 @@ use std::time::Instant;
 use super::{Cluster, TIMEOUT};
 
 impl Cluster {
+    /// Limits uploads to 8 MiB/s, so that a test has time to interrupt one. Call this before the nodes start.
+    #[must_use]
+    pub fn with_slow_uploads(mut self) -> Self {
+        self.extra_config.push_str("[limits]\nupload_mib_per_second = 8\n");
+        self
+    }
+
     /// Runs `action`, then kills the leader with SIGKILL as soon as `is_under_way` returns true. Returns the action's
     /// result and the killed node's number.
     ///
