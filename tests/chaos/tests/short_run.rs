@@ -84,7 +84,9 @@ fn detects_runner_that_checks_the_wrong_submission() {
     let output =
         run.arg("--dir").arg(dir.path().join("run")).env("LECTERN_BWRAP", bwrap).output().expect("the program starts");
     let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.code() == Some(1) && stderr.contains("its result is wrong"), "{}: {stderr}", output.status);
+    // The checker deliberately writes no result for some work. If such work is checked first, the violation differs.
+    let is_detected = stderr.contains("its result is wrong") || stderr.contains("but its checker writes none");
+    assert!(output.status.code() == Some(1) && is_detected, "{}: {stderr}", output.status);
 }
 
 /// Without namespaces, the proxies implement partitions. Faults that can't be injected must still be listed in the
