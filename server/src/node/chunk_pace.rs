@@ -3,8 +3,8 @@
 //! Uploads run at up to `limits.upload_mib_per_second` until another command takes much longer than usual. Then they
 //! back off:
 //!
-//! * Only one chunk is in flight, so that little data is queued ahead of a command.
-//! * Each chunk waits for as long as the previous one took, which leaves the CPUs free half of the time.
+//! * Only one full chunk is in flight, so that little data is queued ahead of a command.
+//! * A full chunk waits for as long as the previous one took, which leaves the CPUs free half of the time.
 //! * The rate is lower, which leaves the disks time for syncs.
 //!
 //! The backoff fades while commands stay fast.
@@ -12,6 +12,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use lectern_proto::CHUNK_BYTES;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::throttle::Throttle;
@@ -28,6 +29,8 @@ const RECOVERY: Duration = Duration::from_secs(2);
 const SLOW_FACTOR: u32 = 3;
 /// The maximum pause between chunks. If processing a chunk took longer than this, CPU load was not the cause.
 const MAX_PAUSE: Duration = Duration::from_millis(100);
+/// Shorter pauses are skipped, because tokio's timer would round them up.
+const MIN_PAUSE: Duration = Duration::from_millis(1);
 
 /// Decides when a file chunk may be proposed.
 pub(super) struct ChunkPace {
@@ -65,7 +68,7 @@ impl ChunkPace {
     /// Returns how many full-size chunks the rate limits allow per second at full backoff.
     pub(super) fn chunks_per_second(&self) -> usize {
         let rate = self.cap.bytes_per_second().min(self.backoff.bytes_per_second());
-        usize::try_from(rate).unwrap_or(usize::MAX) / lectern_proto::CHUNK_BYTES
+        usize::try_from(rate).unwrap_or(usize::MAX) / CHUNK_BYTES
     }
 
     /// Records the latency of a command other than a chunk.
@@ -101,18 +104,19 @@ impl ChunkPace {
         let weight = 1 + (BACKOFF_WEIGHT - 1) * self.backoff_percent(Instant::now()) / 100;
         let permits = u32::try_from(bytes).unwrap_or(u32::MAX).saturating_mul(weight).min(BYTES_IN_FLIGHT);
         let permit = self.in_flight.clone().acquire_many_owned(permits).await.expect("the semaphore is never closed");
-        let pause = self.pause(Instant::now());
-        if !pause.is_zero() {
+        let pause = self.pause(bytes, Instant::now());
+        if pause >= MIN_PAUSE {
             tokio::time::sleep(pause).await;
         }
         self.charge(bytes, Instant::now());
         permit
     }
 
-    /// Returns how long the next chunk must wait.
-    fn pause(&self, now: Instant) -> Duration {
-        let last_chunk = self.latencies().last_chunk.min(MAX_PAUSE);
-        self.charge(0, now).max(last_chunk * self.backoff_percent(now) / 100)
+    /// Returns how long a chunk of this size must wait. Small chunks wait less, because most source files are small.
+    fn pause(&self, bytes: usize, now: Instant) -> Duration {
+        let size_percent = u32::try_from(100 * bytes.min(CHUNK_BYTES) / CHUNK_BYTES).unwrap_or(100);
+        let pause = self.latencies().last_chunk.min(MAX_PAUSE) * size_percent / 100;
+        self.charge(0, now).max(pause * self.backoff_percent(now) / 100)
     }
 
     /// Charges `bytes` against both rate limits, and returns the longer wait.
@@ -137,8 +141,6 @@ impl ChunkPace {
 mod tests {
     use std::pin::pin;
     use std::task::{Context, Poll, Waker};
-
-    use lectern_proto::CHUNK_BYTES;
 
     use super::*;
 
@@ -182,9 +184,12 @@ mod tests {
     async fn pause_between_chunks_fades_over_time() {
         let (pace, now) = after_command(7 * MS);
         pace.record_chunk(Duration::from_secs(9), now);
-        assert_eq!(pace.pause(now), MAX_PAUSE);
+        assert_eq!(pace.pause(CHUNK_BYTES, now), MAX_PAUSE);
         pace.record_chunk(8 * MS, now);
-        assert_eq!([0, 1, 2].map(|halves| pace.pause(now + RECOVERY / 2 * halves)), [8 * MS, 4 * MS, Duration::ZERO]);
+        assert_eq!(
+            [0, 1, 2].map(|halves| pace.pause(CHUNK_BYTES, now + RECOVERY / 2 * halves)),
+            [8 * MS, 4 * MS, Duration::ZERO]
+        );
     }
 
     #[tokio::test]
@@ -209,11 +214,19 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn small_files_do_not_pause_during_backoff() {
+        let (pace, now) = after_command(7 * MS);
+        pace.record_chunk(30 * MS, now);
+        assert!((0..8).all(|_| try_admit(&pace, 1_000).is_some()));
+        assert!(try_admit(&pace, CHUNK_BYTES).is_none());
+    }
+
+    #[tokio::test]
     async fn cancelled_chunks_do_not_count_against_cap() {
         const AN_HOUR_OF_BYTES: usize = 3_600 << 20;
         let pace = ChunkPace::new(1);
         assert_eq!(pace.chunks_per_second(), 4);
         assert_eq!([(); 3].map(|()| try_admit(&pace, AN_HOUR_OF_BYTES).is_some()), [true, false, false]);
-        assert!(pace.pause(Instant::now()) <= Duration::from_hours(1));
+        assert!(pace.pause(CHUNK_BYTES, Instant::now()) <= Duration::from_hours(1));
     }
 }
