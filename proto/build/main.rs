@@ -7,7 +7,7 @@
 //!
 //! Also checks the options of methods and commands (`methods.rs`), and generates tables from them (`tables.rs`).
 
-#![allow(clippy::print_stdout, reason = "a build script talks to Cargo on standard output")]
+#![allow(clippy::print_stdout, reason = "Cargo reads build script instructions from stdout")]
 
 mod added_fields;
 mod methods;
@@ -85,7 +85,8 @@ fn messages_with_secrets(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
 }
 
 fn is_secret(field: &FieldDescriptor) -> bool {
-    let secret = field.parent_pool().get_extension_by_name("lectern.v1.secret").expect("options.proto defines it");
+    let secret =
+        field.parent_pool().get_extension_by_name("lectern.v1.secret").expect("options.proto defines `secret`");
     field.options().get_extension(&secret).as_bool() == Some(true)
 }
 

@@ -47,7 +47,8 @@ const JAVA_CA_FILES: [&str; 2] = ["/etc/ssl/certs/java/cacerts", "/etc/pki/java/
 const JAVA_CA_FILE_IN_SANDBOX: &str = "/run/lectern/cacerts";
 
 /// Matches the credentials in a URL, or a Java property with a password. The groups hold the text around the secret.
-static SECRET: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"(://)[^/\s]+(@)|([pP]assword=)\S+").expect("valid"));
+static SECRET: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"(://)[^/\s]+(@)|([pP]assword=)\S+").expect("the regex is valid"));
 
 /// Redacts passwords from the output of a run that had the host's network settings, because instructors and students
 /// may read that output.

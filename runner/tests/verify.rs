@@ -1,6 +1,6 @@
 //! Tests for `lectern-runner verify`.
 
-#[allow(dead_code, reason = "other files use the rest")]
+#[allow(dead_code, reason = "the test helpers are shared with other files")]
 use std::fs;
 use std::process::Command;
 

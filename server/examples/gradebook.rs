@@ -56,7 +56,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let student_view = View { store: &read, actor: &ada, now_ms: world.now_ms, recorder: None };
     let statistics_of = |assignment: &str| {
         let request = v1::GetStatisticsRequest { course: "cs101".into(), assignment: assignment.into() };
-        statistics::get_statistics(&staff_view, &request).expect("staff asks").encoded_len()
+        statistics::get_statistics(&staff_view, &request).expect("staff have access").encoded_len()
     };
     time("first page", || gradebook_page(&staff_view, "").encoded_len())?;
     time("whole gradebook", || read_all_pages(&staff_view))?;
@@ -66,12 +66,14 @@ fn main() -> Result<(), Box<dyn Error>> {
         let request = v1::ListMyGradesRequest { course: "cs101".into(), page_size: 500, ..Default::default() };
         grades::list_my_grades(&student_view, &request).expect("a student can list their grades").encoded_len()
     })?;
-    time("a student's home", || home::get_home(&student_view, &v1::GetHomeRequest {}).expect("ada asks").encoded_len())
+    time("a student's home", || {
+        home::get_home(&student_view, &v1::GetHomeRequest {}).expect("ada has access").encoded_len()
+    })
 }
 
 fn gradebook_page(view: &View<'_>, page_token: &str) -> v1::GetGradebookResponse {
     let request = v1::GetGradebookRequest { course: "cs101".into(), page_size: 500, page_token: page_token.into() };
-    gradebook::get_gradebook(view, &request).expect("staff asks")
+    gradebook::get_gradebook(view, &request).expect("staff have access")
 }
 
 /// Reads every page of the gradebook and returns their total encoded size.

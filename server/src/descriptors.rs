@@ -66,7 +66,7 @@ impl Descriptors {
         let count = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
         Ok(Self {
             allowed,
-            per_database: i32::try_from(per_database).expect("bounded above"),
+            per_database: i32::try_from(per_database).expect("MAX_FILES_PER_DATABASE fits in i32"),
             clients: count(max_clients.min(MAX_DEFAULT_CLIENTS)),
             max_clients: count(max_clients),
         })

@@ -338,7 +338,7 @@ pub fn is_change(effect: &Effect) -> bool {
 }
 
 /// Runs an effect and sends its results to `reply`.
-#[allow(clippy::too_many_lines, reason = "a case for each effect")]
+#[allow(clippy::too_many_lines, reason = "one match arm per effect")]
 pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     let session = env.session();
     let message = match effect {

@@ -14,7 +14,7 @@ use crate::places::FinderCache;
 
 /// The student's attempts, unfinished uploads and late-work requests for one assignment.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[expect(clippy::struct_field_names, reason = "attempts are what it is mostly about")]
+#[expect(clippy::struct_field_names, reason = "`attempts` is the clearest name for the list")]
 pub struct Attempts {
     /// The submitted attempts, oldest first.
     pub attempts: Vec<v1::Submission>,

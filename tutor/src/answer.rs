@@ -30,7 +30,7 @@ pub struct Tutor {
     quotas: Mutex<Quotas>,
     estimate: Mutex<Estimate>,
     /// The model's cloud host. `None` until Ollama has been asked, and `Some(None)` for a local model.
-    #[allow(clippy::option_option, reason = "unknown, none, or a host")]
+    #[allow(clippy::option_option, reason = "distinguishes an unknown host from a local model")]
     cloud: Mutex<Option<Option<String>>>,
     admission: Mutex<Admission>,
 }

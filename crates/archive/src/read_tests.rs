@@ -166,7 +166,7 @@ fn rejects_invalid_course_with_specific_error() {
         let faults = check::course(&course).into_iter().map(|fault| Problem::from(fault).to_string());
         faults.collect::<Vec<_>>().join("\n")
     };
-    #[allow(clippy::type_complexity, reason = "a list of changes")]
+    #[allow(clippy::type_complexity, reason = "the type is only used for this table of test cases")]
     let cases: [(&dyn Fn(&mut Course), &str); 19] = [
         (&|course| course.about.slug = "CS 101".into(), "not a short name"),
         (&|course| course.about.title = "evil\u{202e}txt".into(), "`title` contains an invisible character"),

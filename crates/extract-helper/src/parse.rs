@@ -62,12 +62,12 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
                 String::new()
             }
         };
-        let number = u32::try_from(index + 1).expect("MAX_PAGES fits");
+        let number = u32::try_from(index + 1).expect("MAX_PAGES fits in u32");
         emit(Page::from_pdf(number, &text)).map_err(|error| failure(FailureKind::Output, &error))?;
     }
     match first_failure {
         Some(failure) if pages_read == 0 => Err(failure),
-        _ => Ok(u32::try_from(count).expect("MAX_PAGES fits")),
+        _ => Ok(u32::try_from(count).expect("MAX_PAGES fits in u32")),
     }
 }
 

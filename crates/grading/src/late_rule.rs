@@ -228,7 +228,7 @@ fn deduction(step: &LateStep, entered: i64, possible: i64, intervals: u32) -> (i
     if let Some(excess) = step.cap.map(above).filter(|excess| *excess > points) {
         (points, limit) = (excess, Some(Limit::Cap));
     }
-    (i64::try_from(points).expect("at most the score"), limit)
+    (i64::try_from(points).expect("the deduction is at most the score"), limit)
 }
 
 #[cfg(test)]

@@ -77,7 +77,7 @@ impl Plan {
 
     /// Calculates a student's totals. Panics unless `marks` has exactly one entry per assignment.
     pub fn totals(&mut self, marks: &[Mark]) -> Totals {
-        assert_eq!(marks.len(), self.positions.len(), "one mark for each assignment");
+        assert_eq!(marks.len(), self.positions.len(), "expected one mark per assignment");
         for ((group, at), mark) in self.positions.iter().zip(marks) {
             let work = &mut self.groups[*group].work[*at];
             (work.score, work.excused) = (mark.score, mark.excused);

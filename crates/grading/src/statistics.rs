@@ -48,7 +48,7 @@ impl Statistics {
 /// that spreadsheets use.
 fn quartile(sorted: &[i64], quarters: usize) -> i64 {
     let position = (sorted.len() - 1) * quarters;
-    let (at, rest) = (position / 4, i128::try_from(position % 4).expect("below 4"));
+    let (at, rest) = (position / 4, i128::try_from(position % 4).expect("the remainder is less than 4"));
     let (below, above) = (i128::from(sorted[at]), i128::from(sorted[(at + 1).min(sorted.len() - 1)]));
     div_half_up(4 * below + rest * (above - below), 4)
 }

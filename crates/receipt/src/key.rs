@@ -15,7 +15,7 @@ pub struct SigningKey(Ed25519KeyPair);
 impl SigningKey {
     /// Derives the key from a secret seed.
     pub fn from_seed(seed: &[u8; KEY_BYTES]) -> Self {
-        Self(Ed25519KeyPair::from_seed_unchecked(seed).expect("a seed of 32 bytes is a key"))
+        Self(Ed25519KeyPair::from_seed_unchecked(seed).expect("any 32 bytes are a valid Ed25519 seed"))
     }
 
     /// Returns the matching public key.

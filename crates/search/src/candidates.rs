@@ -75,7 +75,7 @@ impl Candidates {
     /// `similarity` must have one cosine similarity per passage. The similarities are normalised, so the ranking
     /// doesn't depend on the range of values that the embedding model produces.
     pub fn rank_with_similarity(&self, similarity: &[f32]) -> Vec<Passage> {
-        assert_eq!(similarity.len(), self.passages.len(), "each passage has its similarity");
+        assert_eq!(similarity.len(), self.passages.len(), "expected one similarity score per passage");
         if !self.is_on_topic && similarity.iter().all(|similarity| *similarity < MIN_SIMILARITY) {
             return Vec::new();
         }

@@ -77,7 +77,7 @@ impl Gist {
     }
 
     /// Returns the fraction of this question's subject words that also occur in `other`.
-    #[allow(clippy::cast_precision_loss, reason = "questions are short")]
+    #[allow(clippy::cast_precision_loss, reason = "a question's word count fits in f32")]
     fn overlap_with(&self, other: &Gist) -> f32 {
         let is_shared = |stems: &&Vec<String>| other.subject.iter().flatten().any(|stem| stems.contains(stem));
         self.subject.iter().filter(is_shared).count() as f32 / self.subject.len().max(1) as f32

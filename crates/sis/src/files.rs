@@ -50,7 +50,7 @@ pub struct Note {
 }
 
 /// Collects the notes for one file.
-#[expect(clippy::struct_field_names, reason = "`notes` is the name that the importers' results use")]
+#[expect(clippy::struct_field_names, reason = "matches the `notes` field of the import results")]
 pub(crate) struct Notes<'a> {
     pub file: &'a str,
     pub notes: Vec<Note>,

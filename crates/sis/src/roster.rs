@@ -304,7 +304,7 @@ impl Roster {
 
     /// Parses a row's role. Returns `Some(None)` if the file has no roles. Adds a note and returns `None` if the role
     /// is empty or unsupported.
-    #[expect(clippy::option_option, reason = "a file without roles is another thing than a role that nobody has here")]
+    #[expect(clippy::option_option, reason = "distinguishes a file without roles from an invalid role")]
     fn parse_role(columns: &Columns, line: &Line, identifier: &str, notes: &mut Notes<'_>) -> Option<Option<Role>> {
         let cells = [columns.cell(line, Column::Role), columns.cell(line, Column::BaseRole)];
         let role_name = cells.iter().find(|cell| !cell.is_empty());

@@ -11,7 +11,7 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 use lectern_cli::{Error, Result};
 
 /// The slots held by one connection. Dropping this value frees them.
-pub struct Slots(#[expect(dead_code, reason = "they are only held")] [UnixDatagram; 2]);
+pub struct Slots(#[expect(dead_code, reason = "dropping the sockets frees the slots")] [UnixDatagram; 2]);
 
 /// Takes one of the pool's `limit` slots. Each IPv4 address or IPv6 /64 network can hold at most half of the slots.
 pub fn take(pool: &str, address: IpAddr, limit: u16) -> Result<Slots> {

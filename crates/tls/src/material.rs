@@ -181,7 +181,7 @@ impl Material {
             authorities.extend(found);
         }
         let (certificate, intermediates) =
-            signer.0.cert.split_first().expect("a file without a certificate is refused");
+            signer.0.cert.split_first().expect("a loaded certificate chain is not empty");
         let name = verify_chain(certificate, intermediates, &authorities, Role::Server, UnixTime::now());
         let name = name.map_err(|reason| unacceptable(paths, reason))?;
         expiries.insert(0, (paths.certificate.clone(), earliest_expiry(&signer.0.cert[..1], &paths.certificate)?));
@@ -216,7 +216,7 @@ impl Material {
         let verifier = ClientVerifier::new(accepts, self.authorities.clone(), self.name.cluster().to_owned());
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&TLS13])
-            .expect("ring speaks TLS 1.3")
+            .expect("ring supports TLS 1.3")
             .with_client_cert_verifier(verifier)
             .with_cert_resolver(Arc::new(self.signer.clone()));
         config.alpn_protocols = vec![accepts.protocol().to_vec()];
@@ -241,7 +241,7 @@ fn unacceptable(paths: &Paths, reason: Untrusted) -> MaterialError {
 pub(crate) fn client_config(expected: ExpectedServer, signer: Option<Signer>) -> Arc<ClientConfig> {
     let builder = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13])
-        .expect("ring speaks TLS 1.3")
+        .expect("ring supports TLS 1.3")
         .dangerous()
         .with_custom_certificate_verifier(ServerVerifier::new(expected));
     let mut config = match signer {

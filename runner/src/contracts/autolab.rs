@@ -43,7 +43,7 @@ const PACK_AND_MAKE: &str = r#"[ ! -d /autograder/handin ] || (
 exec make -f Makefile"#;
 
 /// Matches a key without quotes, which Autolab accepts in the line with the scores.
-static BARE_KEY: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"([a-zA-Z0-9]+):").expect("valid"));
+static BARE_KEY: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"([a-zA-Z0-9]+):").expect("the regex is valid"));
 
 /// The settings of an Autolab lab.
 #[derive(Clone, Debug, Default, PartialEq)]

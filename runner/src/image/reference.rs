@@ -10,7 +10,7 @@ use lectern_cli::{Error, Result};
 static REFERENCE: LazyLock<Regex> = LazyLock::new(|| {
     let (host, part) = (r"[a-zA-Z0-9][a-zA-Z0-9.-]*(?::[0-9]+)?", "[a-z0-9]+(?:[._-]+[a-z0-9]+)*");
     let (tag, digest) = ("[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,127}", "sha256:[0-9a-f]{64}");
-    Regex::new(&format!("^(?:{host}/)?{part}(?:/{part})*(?::{tag})?(?:@{digest})?$")).expect("valid")
+    Regex::new(&format!("^(?:{host}/)?{part}(?:/{part})*(?::{tag})?(?:@{digest})?$")).expect("the regex is valid")
 });
 /// The maximum length of a name, in bytes.
 const MAX_NAME_BYTES: usize = 500;

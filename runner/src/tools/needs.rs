@@ -98,7 +98,8 @@ pub const PYTHON_PACKAGES: [&str; 21] = [
 /// Matches a Python call that starts a program or looks for one. Captures the function's name and its first string
 /// argument.
 static PYTHON_CALL: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r#"(subprocess\.\w+|Popen|check_output|os\.system|which)\(\s*\[?\s*f?["']([^"'\n]+)"#).expect("valid")
+    Regex::new(r#"(subprocess\.\w+|Popen|check_output|os\.system|which)\(\s*\[?\s*f?["']([^"'\n]+)"#)
+        .expect("the regex is valid")
 });
 
 /// A checker's system requirements, as found in its scripts.

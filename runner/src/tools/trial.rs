@@ -42,9 +42,10 @@ static MISSING_PROGRAM: LazyLock<Regex> = LazyLock::new(|| {
         r": ([\w.+-]+): command not found",
         r"make(?:\[\d+\])?: ([a-z][\w+-]*): No such file or directory",
     ];
-    Regex::new(&patterns.join("|")).expect("valid")
+    Regex::new(&patterns.join("|")).expect("the regex is valid")
 });
-static MISSING_MODULE: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"No module named '?(\w+)").expect("valid"));
+static MISSING_MODULE: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"No module named '?(\w+)").expect("the regex is valid"));
 
 /// Returns a wrapper script that runs the real program with the same name, and records the command if a download fails.
 ///

@@ -71,7 +71,7 @@ fn setup_world() -> World {
         ..v1::CreateAssignmentRequest::default()
     };
     let created: Result<v1::CreateAssignmentResponse, _> = world.run("ines", Body::CreateAssignment(request));
-    created.expect("the assignment is made");
+    created.expect("the assignment is created");
     world
 }
 

@@ -61,7 +61,7 @@ impl World {
 
     /// Sets the feature level directly in the store, without a command.
     pub fn set_feature_level(&mut self, feature_level: u32) {
-        let mut cluster = lookup::cluster(&self.store).expect("readable");
+        let mut cluster = lookup::cluster(&self.store).expect("the store is readable");
         cluster.feature_level = feature_level;
         self.put(Table::Cluster, lookup::CLUSTER_KEY.to_vec(), encode(&cluster));
     }
@@ -138,8 +138,11 @@ impl World {
 
     /// Enrols an account in a course.
     pub fn enroll(&mut self, course_id: &str, user_id: &str, kind: EnrollmentType) {
-        let mut course: CourseRecord =
-            self.store.record(Table::Courses, &key1(course_id)).expect("readable").expect("the course exists");
+        let mut course: CourseRecord = self
+            .store
+            .record(Table::Courses, &key1(course_id))
+            .expect("the store is readable")
+            .expect("the course exists");
         let enrollment = EnrollmentRecord {
             course_id: course_id.into(),
             user_id: user_id.into(),
@@ -194,7 +197,7 @@ impl World {
                 Ok(R::decode(&*words::append_import_rows(bytes, &outcome.rows)).expect("the response decodes"))
             }
             Some(outcome::Result::Refusal(refusal)) => Err(refusal.reason),
-            None => panic!("an outcome is a response or a refusal"),
+            None => panic!("the outcome has no result"),
         }
     }
 

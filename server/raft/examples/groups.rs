@@ -9,7 +9,7 @@
 //! are measured: there are no threads, sockets, real disks or tables. In a three-machine cluster, each machine would
 //! run one replica of each group.
 
-#![allow(clippy::print_stdout, reason = "printing it is what the example is for")]
+#![allow(clippy::print_stdout, reason = "the example prints its results")]
 
 use std::collections::VecDeque;
 use std::error::Error;
@@ -155,7 +155,7 @@ fn main() -> ExitCode {
     ExitCode::SUCCESS
 }
 
-#[allow(clippy::cast_precision_loss, reason = "for people")]
+#[allow(clippy::cast_precision_loss, reason = "only used for display")]
 fn measure(count: u64) -> Result<(), Box<dyn Error>> {
     let before = resident_kib()?;
     let mut groups = (0..count).map(Group::bootstrap).collect::<Result<Vec<_>, _>>()?;

@@ -422,6 +422,6 @@ fn apply_one(logged: LoggedCommand<'_>, overlay: &mut Overlay<'_>) -> ApplyResul
     if is_refused(&applied.outcome) {
         kind = REFUSED;
     }
-    let outcome = u64::from_le_bytes(*outcome.as_bytes().first_chunk().expect("32 bytes"));
+    let outcome = u64::from_le_bytes(*outcome.as_bytes().first_chunk().expect("a digest has 32 bytes"));
     ApplyResult { request, kind, effective, outcome, changes: applied.changes_digest }
 }

@@ -1,7 +1,7 @@
 //! Runs simulator seeds in parallel, on either the LMS state machine or a simple ledger. Shared by the tests and the
 //! `simulate` example.
 
-#![allow(dead_code, reason = "each of them needs a part")]
+#![allow(dead_code, reason = "the tests and the example use different parts of this module")]
 
 mod lms;
 
@@ -75,7 +75,7 @@ impl Summary {
     }
 }
 
-#[allow(clippy::cast_precision_loss, reason = "for people")]
+#[allow(clippy::cast_precision_loss, reason = "only used for display")]
 fn to_f64(count: u64) -> f64 {
     count as f64
 }
@@ -90,14 +90,14 @@ pub fn run_seeds(
 ) -> Summary {
     let (start, cpu) = (Instant::now(), cpu_time());
     let (next, summary) = (Mutex::new(next), Mutex::new(Summary::default()));
-    let should_stop = || summary.lock().expect("no thread panics").violations.len() >= MAX_VIOLATIONS;
-    let next_seed = || if should_stop() { None } else { (next.lock().expect("no thread panics"))() };
+    let should_stop = || summary.lock().expect("the lock is not poisoned").violations.len() >= MAX_VIOLATIONS;
+    let next_seed = || if should_stop() { None } else { (next.lock().expect("the lock is not poisoned"))() };
     thread::scope(|scope| {
         for _ in 0..threads {
             scope.spawn(|| {
                 while let Some(seed) = next_seed() {
                     let result = run_seed(seed, options);
-                    let mut summary = summary.lock().expect("no thread panics");
+                    let mut summary = summary.lock().expect("the lock is not poisoned");
                     summary.seeds += 1;
                     match result {
                         Ok(report) => {
@@ -113,7 +113,7 @@ pub fn run_seeds(
             });
         }
     });
-    let mut summary = summary.into_inner().expect("no thread panics");
+    let mut summary = summary.into_inner().expect("the lock is not poisoned");
     summary.violations.sort_by_key(|violation| violation.seed);
     summary.took = start.elapsed();
     summary.cpu = cpu.zip(cpu_time()).map(|(before, after)| after.saturating_sub(before));

@@ -68,7 +68,7 @@ struct Reading {
 
 /// The result of comparing this node's clocks with the voters' clocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[allow(clippy::struct_excessive_bools, reason = "four answers, each shown by itself")]
+#[allow(clippy::struct_excessive_bools, reason = "each flag is reported separately")]
 pub struct ClockVerdict {
     /// The median clock of the voters minus this node's system clock, in milliseconds.
     pub offset_ms: i64,

@@ -143,7 +143,7 @@ pub(crate) fn decode_numbers<const N: usize>(record: &str, value: &[u8]) -> Resu
     }
     let mut numbers = [0; N];
     for (number, bytes) in numbers.iter_mut().zip(body.chunks_exact(8)) {
-        *number = u64::from_be_bytes(bytes.try_into().expect("chunks of eight bytes"));
+        *number = u64::from_be_bytes(bytes.try_into().expect("each chunk has 8 bytes"));
     }
     Ok(numbers)
 }

@@ -227,7 +227,7 @@ impl<D: Disk> Replica<D> {
     }
 
     pub(crate) fn propose(&mut self, id: RequestId, data: Vec<u8>) {
-        assert!(!data.is_empty(), "an empty command could not be told from raft's own empty entries");
+        assert!(!data.is_empty(), "can't propose an empty command: it would look like a Raft no-op entry");
         let bytes = data.len() as u64;
         let appended = self.admit(bytes).and_then(|()| {
             // raft-rs drops proposals during a leadership transfer, or if too many bytes are uncommitted.
@@ -279,7 +279,7 @@ impl<D: Disk> Replica<D> {
     pub(crate) fn applied(&mut self, index: u64) {
         assert!(
             index <= self.dispatched.max(self.applied),
-            "entry {index} was not handed out, the last was {}",
+            "applied index {index} is beyond the last dispatched index {}",
             self.dispatched
         );
         // Ignore stale reports from before a snapshot was installed.

@@ -237,7 +237,7 @@ impl<D: Disk> Log<D> {
         if let Some(first) = entries.first().map(|entry| entry.index) {
             assert!(
                 first > self.term_index.truncated().0 && first <= self.term_index.last() + 1,
-                "entries follow the log"
+                "appended entries must not leave a gap or overlap compacted entries"
             );
             if first <= self.term_index.last() {
                 truncate_from = Some(first);

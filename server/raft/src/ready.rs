@@ -192,7 +192,7 @@ impl<D: Disk> Replica<D> {
         }
         let mut committed = Vec::with_capacity(entries.len());
         for mut entry in entries {
-            assert_eq!(entry.index, self.dispatched + 1, "entries are handed out in order, each once");
+            assert_eq!(entry.index, self.dispatched + 1, "entries must be dispatched once, in order");
             let bytes = entry.data.len() as u64;
             self.dispatched = entry.index;
             self.unapplied.push_back((entry.index, bytes));
@@ -276,7 +276,7 @@ impl<D: Disk> Replica<D> {
         let mut ready = self.raw.ready();
         assert!(
             ready.entries().is_empty() && ready.committed_entries().is_empty(),
-            "raft is left alone once a snapshot is accepted"
+            "Raft produced entries after a snapshot was accepted"
         );
         self.confirm_reads(&mut ready);
         let metadata = ready.snapshot().get_metadata();

@@ -228,7 +228,7 @@ impl<D: Disk> Replica<D> {
             Input::SnapshotStaged { id, from, bytes } => self.snapshot_staged(id, from, &bytes),
             Input::SnapshotInstalled { id } => self.snapshot_installed(&id),
             Input::Compacted { through } => {
-                assert!(through <= self.raw.store().term_index.truncated().0, "only what was asked for is compacted");
+                assert!(through <= self.raw.store().term_index.truncated().0, "compacted beyond the requested index");
                 self.compacting = false;
             }
             Input::CompactThrough { index } => self.compact_through = self.compact_through.max(index),
@@ -264,7 +264,7 @@ impl<D: Disk> Replica<D> {
         }
         let (min, max) = (self.config.election_ticks_min, self.config.election_ticks_max);
         let jitter = mix3(self.seed, self.config.node, self.role_changes) % u64::from(max - min);
-        let timeout = widen(min) + usize::try_from(jitter).expect("below the difference of two ticks");
+        let timeout = widen(min) + usize::try_from(jitter).expect("the jitter fits in usize");
         let raft = &mut self.raw.raft;
         raft.set_randomized_election_timeout(timeout);
         if let Some(ticks) = self.early_election_ticks.take() {

@@ -37,7 +37,7 @@ impl<D: Disk> Storage for Log<D> {
         if low <= self.term_index.truncated().0 {
             return Err(StorageError::Compacted.into());
         }
-        assert!(high <= self.term_index.last() + 1, "raft asks for entries of the log only");
+        assert!(high <= self.term_index.last() + 1, "Raft requested entries beyond the end of the log");
         if low >= high {
             return Ok(Vec::new());
         }

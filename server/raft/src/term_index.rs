@@ -102,8 +102,8 @@ impl TermIndex {
     /// Appends an entry, recording `now` as its arrival time. Entries loaded from disk count as arriving when the log
     /// is opened.
     pub(crate) fn push(&mut self, index: u64, term: u64, bytes: u64, now: u64) {
-        assert_eq!(index, self.last() + 1, "entries are contiguous");
-        assert!(term >= self.last_term(), "terms never fall along a log");
+        assert_eq!(index, self.last() + 1, "entry indexes must be contiguous");
+        assert!(term >= self.last_term(), "entry terms must not decrease");
         if self.runs.is_empty() || self.last_term() != term {
             self.runs.push_back((index, term));
         }
@@ -137,9 +137,9 @@ impl TermIndex {
 
     /// Removes all entries up to and including `through`.
     pub(crate) fn compact(&mut self, through: u64) {
-        let term = self.term(through).expect("only entries of the log are given up");
+        let term = self.term(through).expect("the compaction index is in the log");
         while self.truncated.0 < through {
-            let bytes = self.sizes.pop_front().expect("entries up to the last");
+            let bytes = self.sizes.pop_front().expect("every entry has a recorded size");
             self.bytes -= bytes;
             self.truncated.0 += 1;
         }

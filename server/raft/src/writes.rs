@@ -92,7 +92,7 @@ impl Writes {
     /// Holds back `effects` until `write` is durable. `release` then returns the effects together with `ready`, the
     /// number of the `Ready` to report to raft-rs.
     pub(crate) fn hold(&mut self, write: u64, ready: Option<u64>, effects: Vec<Effect>) {
-        assert!(write <= self.issued, "only writes that were issued are waited for");
+        assert!(write <= self.issued, "can't wait for a write that was never issued");
         self.held.push_back(Held { write, ready, effects });
     }
 

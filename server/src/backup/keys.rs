@@ -63,7 +63,7 @@ impl Keys {
         // The salt is new, so the wrapping key is used only once and a fixed nonce is safe.
         new_cipher(&wrapping)
             .seal_in_place_append_tag(nonce(0, true), Aad::from(repository_id), &mut sealed)
-            .expect("a key is short enough to be sealed");
+            .expect("a key is short enough to encrypt");
         let wrapped = WrappedKey {
             memory_kib: MEMORY_KIB,
             passes: PASSES,

@@ -53,7 +53,7 @@ pub(super) struct BackedUpFile {
 impl BackedUpFile {
     /// Returns the decoded digest. Panics if it is invalid, which [`Manifest::parse`] rules out.
     pub(super) fn digest(&self) -> blake3::Hash {
-        blake3::Hash::from_hex(&self.digest).expect("a manifest is checked when it is read")
+        blake3::Hash::from_hex(&self.digest).expect("the digest was validated when the manifest was read")
     }
 
     /// Returns true for RocksDB table and blob files, which never change once written.

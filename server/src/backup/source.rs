@@ -31,7 +31,7 @@ pub(super) struct Source {
     _guard: Guard,
 }
 
-#[allow(dead_code, reason = "held for what their ends do")]
+#[allow(dead_code, reason = "the fields are guards that clean up when dropped")]
 enum Guard {
     /// The running node deletes the checkpoint when this connection ends.
     Running(UnixStream),

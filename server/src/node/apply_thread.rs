@@ -143,7 +143,7 @@ impl Applier {
 
     fn apply_entry(&mut self, entry: Committed, overlay: &mut Overlay<'_>, effects: &mut BatchEffects) {
         let Committed { index, term, kind, proposal } = entry;
-        assert_eq!(index, self.meta.index + 1, "entries are applied in order, each once");
+        assert_eq!(index, self.meta.index + 1, "entries must be applied once, in order");
         self.meta.index = index;
         self.meta.term = term;
         match kind {
@@ -245,7 +245,7 @@ impl Applier {
             Ok(opened) => opened,
             Err(problem) => fatal::stop(&problem),
         };
-        assert_eq!(meta.index, index, "the staged snapshot has the announced index");
+        assert_eq!(meta.index, index, "the staged snapshot's index differs from the announced index");
         let read = lookup::cluster(&state.newest());
         let read = read.and_then(|cluster| Ok((cluster, lookup::predecessors(&state.newest())?)));
         let (cluster, predecessors) = match read {

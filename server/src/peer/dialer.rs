@@ -270,7 +270,7 @@ fn record_clock_offset(hub: &Hub, peer: NodeId, answer: &ClockProbe) {
     if round_trip_ms > MAX_PROBE_ROUND_TRIP_MS {
         return;
     }
-    let half = i64::try_from(round_trip_ms / 2).expect("bounded above");
+    let half = i64::try_from(round_trip_ms / 2).expect("MAX_PROBE_ROUND_TRIP_MS fits in i64");
     let offset_ms = answer.wall_ms.saturating_add(half).saturating_sub(hub.shared.clock.now_ms());
     hub.shared.clock.observe_peer_offset(offset_ms);
     hub.shared.board.peer_clock(peer, offset_ms);

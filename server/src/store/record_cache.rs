@@ -97,7 +97,7 @@ impl RecordCache {
 
     /// Looks up a record for a snapshot taken at the applied index `applied`. Returns `None` on a cache miss, and
     /// `Some(None)` if the record is known not to exist.
-    #[allow(clippy::option_option, reason = "not remembered, or remembered that there is nothing")]
+    #[allow(clippy::option_option, reason = "distinguishes a cache miss from a key cached as absent")]
     pub(super) fn value(&self, table: Table, key: &[u8], applied: u64) -> Option<Option<Arc<[u8]>>> {
         match self.lookup(&self.record_id(table, key), applied)? {
             Content::Absent => Some(None),
@@ -188,7 +188,7 @@ impl RecordCache {
         self.slot(id).load(Ordering::SeqCst)
     }
 
-    #[allow(clippy::cast_possible_truncation, reason = "any part of a hash is one")]
+    #[allow(clippy::cast_possible_truncation, reason = "the low bits of the hash are enough to pick a slot")]
     fn slot(&self, id: &EntryId<'_>) -> &AtomicU64 {
         &self.slots[id.slot as usize % SLOTS]
     }

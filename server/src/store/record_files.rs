@@ -133,13 +133,13 @@ pub(super) fn check_blob_file(path: &Path, mut on_read: impl FnMut(usize)) -> io
         if masked(crc32c::crc32c(&header[..24])) != read_u32(&header[24..]) {
             return damage(at, "has a damaged header");
         }
-        let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("eight bytes"));
+        let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("the slice has 8 bytes"));
         let (key, value) = (size(&header[..8]), size(&header[8..16]));
         let end = at + BLOB_RECORD_HEADER as u64 + key.saturating_add(value);
         if key.max(value) > MAX_BLOB_BYTES || end + BLOB_FILE_FOOTER > length {
             return damage(at, "is longer than its file");
         }
-        record.resize(usize::try_from(key + value).expect("bounded above"), 0);
+        record.resize(usize::try_from(key + value).expect("sizes were checked against MAX_BLOB_BYTES"), 0);
         file.read_exact(&mut record)?;
         on_read(BLOB_RECORD_HEADER + record.len());
         if masked(crc32c::crc32c(&record)) != read_u32(&header[28..]) {
@@ -165,14 +165,14 @@ pub(super) fn blob_keys(path: &Path) -> io::Result<Vec<Vec<u8>>> {
     while first == last && at < end {
         let mut header = [0; BLOB_RECORD_HEADER];
         file.read_exact_at(&mut header, at)?;
-        let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("eight bytes"));
+        let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("the slice has 8 bytes"));
         let (key_bytes, value_bytes) = (size(&header[..8]), size(&header[8..16]));
         if masked(crc32c::crc32c(&header[..24])) != read_u32(&header[24..])
             || key_bytes.max(value_bytes) > MAX_BLOB_BYTES
         {
             return Err(io::Error::other(format!("the blob record at {at} has a damaged header")));
         }
-        let mut key = vec![0; usize::try_from(key_bytes).expect("bounded above")];
+        let mut key = vec![0; usize::try_from(key_bytes).expect("sizes were checked against MAX_BLOB_BYTES")];
         file.read_exact_at(&mut key, at + BLOB_RECORD_HEADER as u64)?;
         keys.push(key);
         at += BLOB_RECORD_HEADER as u64 + key_bytes + value_bytes;
@@ -194,7 +194,7 @@ fn open(path: &Path) -> io::Result<Option<(File, u64)>> {
 
 /// Reads the first four bytes as a little-endian integer.
 fn read_u32(bytes: &[u8]) -> u32 {
-    u32::from_le_bytes(bytes[..4].try_into().expect("four bytes"))
+    u32::from_le_bytes(bytes[..4].try_into().expect("the slice has 4 bytes"))
 }
 
 /// Applies the mask that RocksDB uses when it stores a CRC-32C.

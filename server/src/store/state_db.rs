@@ -435,7 +435,7 @@ pub(super) fn chunk_key(digest: &[u8]) -> Vec<u8> {
 
 /// Encodes a chunk's length for the chunk index.
 pub(super) fn chunk_length(length: usize) -> [u8; 4] {
-    u32::try_from(length).expect("chunks are small").to_be_bytes()
+    u32::try_from(length).expect("a chunk's length fits in u32").to_be_bytes()
 }
 
 /// Decodes a chunk's length from a value in the chunk index.

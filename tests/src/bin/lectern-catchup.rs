@@ -56,7 +56,7 @@ struct Args {
     limits: Vec<String>,
 }
 
-#[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
+#[allow(clippy::print_stdout, reason = "the program prints its results")]
 fn main() -> ExitCode {
     match measure(&Args::parse()) {
         Ok((figures, good)) => {
@@ -286,7 +286,7 @@ async fn write(client: Client, stop: Arc<AtomicBool>, latencies: Arc<Mutex<Laten
     }
 }
 
-#[allow(clippy::cast_precision_loss, reason = "for people")]
+#[allow(clippy::cast_precision_loss, reason = "only used for display")]
 fn mib(bytes: u64) -> f64 {
     rounded(bytes as f64 / MIB as f64)
 }

@@ -250,7 +250,7 @@ async fn read_back(students: &[Client], course: &str) -> Outcome<BTreeMap<String
 }
 
 /// Prints the result. Returns true if some submissions were acknowledged, and none were lost or duplicated.
-#[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
+#[allow(clippy::print_stdout, reason = "the program prints its results")]
 fn report(tally: &Tally, stored: &BTreeMap<String, String>, killed: u64, as_json: bool) -> bool {
     let lost = tally.acknowledged.iter().filter(|(id, text)| stored.get(*id) != Some(text)).count();
     let mut by_text: BTreeMap<&str, u64> = BTreeMap::new();

@@ -55,7 +55,7 @@ fn main() -> ExitCode {
     }
 }
 
-#[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
+#[allow(clippy::print_stdout, reason = "the program prints its results")]
 fn print_result(result: &Value) {
     println!("{result}");
 }

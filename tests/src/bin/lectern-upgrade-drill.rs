@@ -31,7 +31,7 @@ struct Args {
     nodes: u32,
 }
 
-#[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
+#[allow(clippy::print_stdout, reason = "the program prints its results")]
 fn main() -> ExitCode {
     let args = Args::parse();
     // Servers built from this source tree support `levels::NEWEST`, so the default levels are derived from that

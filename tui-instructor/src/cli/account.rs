@@ -173,7 +173,7 @@ pub struct UnlinkArgs {
 
 /// Arguments of `account create`.
 #[derive(Args, Debug)]
-#[allow(clippy::struct_excessive_bools, reason = "each is a right of its own")]
+#[allow(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub struct CreateAccountArgs {
     /// The username.
     pub username: String,

@@ -146,7 +146,7 @@ fn parse_time_limit(text: &str) -> Result<Duration, String> {
 
 /// The `checker` subcommands.
 #[derive(Subcommand, Debug)]
-#[allow(clippy::large_enum_variant, reason = "a process parses one command")]
+#[allow(clippy::large_enum_variant, reason = "only one command is parsed per run")]
 pub enum CheckerCommand {
     /// Set the tests of an assignment, or change their settings. The tests run on each submission unless you stop them.
     #[command(after_help = SET_AFTER_HELP)]

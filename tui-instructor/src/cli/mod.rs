@@ -109,7 +109,7 @@ pub struct Cli {
 
 /// The top-level subcommands of `lectern-instructor`.
 #[derive(Subcommand, Debug)]
-#[allow(clippy::large_enum_variant, reason = "a program has one")]
+#[allow(clippy::large_enum_variant, reason = "only one command is parsed per run")]
 pub enum Command {
     /// Commands for the user's account, tokens and connection.
     #[command(flatten)]

@@ -14,7 +14,7 @@ const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("examp
 /// How to regrade a question. Exactly one of these options is required.
 #[derive(Args, Debug, Default)]
 #[group(required = true, multiple = false)]
-#[allow(clippy::struct_excessive_bools, reason = "each is a flag on the command line")]
+#[allow(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub struct RegradeArgs {
     /// Also count these answer options as correct. Give their numbers, such as 2 or 1,3.
     #[arg(long, value_delimiter = ',')]

@@ -82,7 +82,7 @@ fn display_name(path: &Path) -> String {
 }
 
 /// Returns the `BAD_ROWS` error for a file that isn't the expected kind of table.
-#[allow(clippy::needless_pass_by_value, reason = "it is handed to map_err")]
+#[allow(clippy::needless_pass_by_value, reason = "`map_err` passes the error by value")]
 pub fn bad_file(refused: FileError) -> Error {
     Error::refused(Code::InvalidArgument, "BAD_ROWS", refused.to_string())
 }

@@ -27,9 +27,9 @@ macro_rules! changes {
     ($($name:ident, $request:ident, $response:ident;)*) => {
         /// A change to make on the cluster.
         #[derive(Clone, Debug, PartialEq)]
-        #[allow(clippy::enum_variant_names, reason = "they have the names of their requests")]
-        #[allow(clippy::large_enum_variant, reason = "a few exist at a time")]
-        #[allow(dead_code, reason = "the screens don't use every write of the contract")]
+        #[allow(clippy::enum_variant_names, reason = "variants are named after their requests")]
+        #[allow(clippy::large_enum_variant, reason = "only a few changes exist at a time")]
+        #[allow(dead_code, reason = "the screens don't use every write RPC")]
         pub enum Change {
             $($name(v1::$request),)*
             /// Uploads a file and creates a material from it.
@@ -130,7 +130,7 @@ macro_rules! changes {
 
         /// The result of a successful change.
         #[derive(Clone, Debug, PartialEq)]
-        #[allow(clippy::large_enum_variant, reason = "it is made once for a change, and travels in a box")]
+        #[allow(clippy::large_enum_variant, reason = "created once per change and passed in a Box")]
         pub enum Made {
             $($name(v1::$response),)*
             /// The tests were set. Contains warnings for the instructor.

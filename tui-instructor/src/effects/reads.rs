@@ -108,7 +108,7 @@ macro_rules! reads {
         }
 
         /// Runs a read against the cluster, and returns the result as a message.
-        #[allow(clippy::too_many_lines, reason = "one arm for each question")]
+        #[allow(clippy::too_many_lines, reason = "one match arm per read")]
         pub(super) async fn answer($env: &Env, read: Read, $reply: &Reply<Instructor>) -> Message {
             let $session = &$env.session;
             match read {
@@ -122,7 +122,7 @@ macro_rules! reads {
         #[cfg(test)]
         impl Read {
             /// Returns the message that this read produces if it fails with `failure`.
-            #[expect(unused_variables, reason = "most answers come without what was asked about")]
+            #[expect(unused_variables, reason = "most messages don't include the read's arguments")]
             pub fn refused(self, failure: Failure) -> Message {
                 match self {
                     $(Read::$name $(($($arg),+))? => Message::$name($($of,)? Err(failure)),)*

@@ -211,7 +211,7 @@ fn split_code(line: &str, width: usize) -> Vec<String> {
             used = 0;
         }
         used += cells;
-        rows.last_mut().expect("there is a first row").push(c);
+        rows.last_mut().expect("`rows` is never empty").push(c);
     }
     rows
 }

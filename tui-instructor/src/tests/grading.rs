@@ -532,7 +532,7 @@ impl World {
         }
     }
 
-    #[expect(clippy::needless_pass_by_value, reason = "a step is taken once")]
+    #[expect(clippy::needless_pass_by_value, reason = "callers don't reuse the step")]
     fn step(&mut self, step: Step) {
         match step {
             Step::TypeScore { student, score } => {

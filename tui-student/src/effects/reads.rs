@@ -32,7 +32,7 @@ macro_rules! reads {
 
         /// The results of the effects.
         #[derive(Clone, Debug, PartialEq)]
-        #[allow(clippy::large_enum_variant, reason = "a few at a time, each moved once")]
+        #[allow(clippy::large_enum_variant, reason = "only a few messages exist at a time")]
         pub enum Message {
             $($(#[$doc])* $name(Result<$answer, Failure>),)*
             /// A message for the shared screens.

@@ -19,8 +19,8 @@ pub(super) struct Node {
 impl Node {
     /// Starts a node whose material contains `text`. Returns the node and a client connected to it.
     pub async fn start(text: &'static str) -> (Node, Client) {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let address = listener.local_addr().expect("an address").to_string();
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a local port is free");
+        let address = listener.local_addr().expect("the listener is bound").to_string();
         let node = Node { text, asked: watch::Sender::new(0), answers: watch::Sender::new(false) };
         let service = MaterialServiceServer::new(node.clone());
         tokio::spawn(Server::builder().add_service(service).serve_with_incoming(TcpListenerStream::new(listener)));

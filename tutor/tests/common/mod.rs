@@ -1,6 +1,6 @@
 //! Test helpers that create a tutor, ask it questions and collect its events.
 
-#![allow(dead_code, reason = "each test uses some of it")]
+#![allow(dead_code, reason = "each test file uses only some of these helpers")]
 
 pub mod attacks;
 pub mod streams;

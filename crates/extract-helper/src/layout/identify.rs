@@ -36,7 +36,7 @@ fn is_incomplete(glyph: &Glyph) -> bool {
 
 /// Fills in the glyphs' missing text and sizes, using the characters that the text parser found at the same positions.
 pub fn identify(ink: &mut Ink, parsed: &[ParsedChar]) {
-    #[allow(clippy::cast_possible_truncation, reason = "only used as a key, and saturates")]
+    #[allow(clippy::cast_possible_truncation, reason = "the cast saturates and only selects a grid cell")]
     let cell = |point: Point| (point.x.floor() as i32, point.y.floor() as i32);
     let mut grid: HashMap<(i32, i32), Vec<(Point, &ParsedChar)>> = HashMap::new();
     for it in parsed.iter().filter(|it| !it.letter.is_whitespace() && !it.letter.is_control()) {

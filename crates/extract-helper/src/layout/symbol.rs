@@ -46,7 +46,7 @@ const ACCENTS: [(&str, char); 13] = [
 
 /// A character, or a piece of a formula that is positioned as one unit, such as a whole fraction.
 #[derive(Clone, Debug)]
-#[allow(clippy::struct_excessive_bools, reason = "independent properties")]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct Symbol {
     pub part: Part,
     /// The symbol's left edge, in points. The symbol takes up the space from here to `right`.

@@ -376,7 +376,8 @@ impl Program {
     /// other lists by position. Also returns the shape of the result.
     fn pair(&self, arguments: &[Node]) -> Result<(Vec<Pairing>, Shape), FormulaError> {
         let shapes = || arguments.iter().map(|argument| &argument.shape);
-        let assignment = |item: &Option<usize>| &self.catalog.assignments[item.expect("a group holds assignments")];
+        let assignment =
+            |item: &Option<usize>| &self.catalog.assignments[item.expect("every item in a group is an assignment")];
         let partner = |items: &[Option<usize>], item: &Option<usize>| {
             items.iter().position(|other| assignment(other).key == assignment(item).key)
         };

@@ -79,7 +79,7 @@ pub enum Effect {
 
 /// The results of the shared screens' effects.
 #[derive(Clone, Debug, PartialEq)]
-#[allow(clippy::large_enum_variant, reason = "a few at a time, each moved once")]
+#[allow(clippy::large_enum_variant, reason = "only a few messages exist at a time")]
 pub enum Message {
     /// The result of an account effect, such as signing in.
     Account(account::Message),

@@ -40,7 +40,7 @@ pub fn check_picture<P: Program>(docs: &Path, name: &str, make: impl Fn(RenderCo
 
 fn check(path: &Path, expected: &[u8]) {
     if std::env::var_os("LECTERN_WRITE_GUIDES").is_some() {
-        std::fs::create_dir_all(path.parent().expect("the path has a parent")).expect("the folder can be made");
+        std::fs::create_dir_all(path.parent().expect("the path has a parent")).expect("the folder can be created");
         std::fs::write(path, expected).expect("the guide can be written");
     }
     let written = std::fs::read(path).unwrap_or_default();

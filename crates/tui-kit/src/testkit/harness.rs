@@ -139,7 +139,7 @@ impl<P: Program> Harness<P> {
                 None => pending.push_back(issued),
             }
         }
-        panic!("the program asks for ever; it waits for {:?}", self.issued);
+        panic!("the program never stops issuing effects; pending: {:?}", self.issued);
     }
 
     /// Removes and returns the oldest effect that matches `wanted`. Answer it later with [`Harness::finish`].

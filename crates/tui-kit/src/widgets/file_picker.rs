@@ -8,7 +8,7 @@
 //! use lectern_tui_kit::widgets::file_picker::FilePicker;
 //!
 //! let mut picker = FilePicker::new(env!("CARGO_MANIFEST_DIR"), "/home/ada");
-//! let wanted = picker.wants().expect("the first directory");
+//! let wanted = picker.wants().expect("a new picker requests its starting directory");
 //! picker.listed(list(&wanted));
 //! assert_eq!(picker.wants(), None);
 //! ```

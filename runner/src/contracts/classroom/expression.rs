@@ -31,7 +31,7 @@ pub const CONSTANTS: [(&str, &str, &str); 8] = [
 ];
 
 static TOKEN: LazyLock<Regex> =
-    LazyLock::new(|| Regex::new(r"'(?:[^']|'')*'|[\w.-]+|==|!=|&&|\|\||\S").expect("valid"));
+    LazyLock::new(|| Regex::new(r"'(?:[^']|'')*'|[\w.-]+|==|!=|&&|\|\||\S").expect("the regex is valid"));
 
 /// The state of a job that expressions can read.
 #[derive(Clone, Debug, Default)]

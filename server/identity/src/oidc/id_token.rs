@@ -90,7 +90,7 @@ fn check_claims(claims: &Map<String, Value>, expected: &Expected<'_>) -> Result<
     if !is_for_us || text("azp").is_some_and(|party| party != expected.client_id) {
         return Err("it is for another client".into());
     }
-    #[expect(clippy::cast_precision_loss, reason = "milliseconds of this era are exact")]
+    #[expect(clippy::cast_precision_loss, reason = "millisecond timestamps fit in f64 exactly")]
     let now = expected.now_ms as f64 / 1000.0;
     let time = |name: &str| claims.get(name).and_then(Value::as_f64);
     let has_expired = time("exp").is_none_or(|end| end + LEEWAY_SECONDS <= now);

@@ -38,7 +38,7 @@ pub struct OpenIdProvider {
 
 /// The result of starting a sign-in. See `BeginSingleSignOnResponse` in the API for the fields.
 #[derive(Clone, Default)]
-#[expect(missing_docs, reason = "the contract describes the fields")]
+#[expect(missing_docs, reason = "the fields are documented in the gRPC contract")]
 pub struct StartedSignIn {
     pub url: String,
     pub pending: Vec<u8>,

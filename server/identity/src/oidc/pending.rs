@@ -29,7 +29,7 @@ pub struct SealingKey(LessSafeKey);
 impl SealingKey {
     /// Creates the key from a 32-byte secret that all nodes share.
     pub fn new(secret: &[u8; 32]) -> Self {
-        Self(LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, secret).expect("the cipher's keys have 32 bytes")))
+        Self(LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, secret).expect("ChaCha20 keys are 32 bytes long")))
     }
 
     /// Encrypts a pending sign-in and binds it to the provider `issuer`.

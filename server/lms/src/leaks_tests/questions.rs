@@ -54,7 +54,7 @@ impl Scene {
         answers
     }
 
-    #[allow(clippy::too_many_lines, reason = "a list")]
+    #[allow(clippy::too_many_lines, reason = "a flat list of queries")]
     pub(crate) fn questions(&self) -> Vec<Question<'_>> {
         let mut all: Vec<Question<'_>> = Vec::new();
         /// Adds a query, with a request built from the given fields.

@@ -25,7 +25,7 @@ const PAID_ON_TIME: u32 = 256;
 const MISSING: u32 = 512;
 
 /// A student's status for one assignment.
-#[allow(clippy::struct_excessive_bools, reason = "each is a fact of its own, one bit of what is stored")]
+#[allow(clippy::struct_excessive_bools, reason = "independent flags, each stored as one bit")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Cell {
     /// The score after the late deduction, or `None` if there is no grade.

@@ -66,7 +66,7 @@ pub(crate) fn update_grading_policy(
     let subject = access.course.slug.clone();
     let (before, after_text) = (
         describe_for_audit(&before.policy.unwrap_or_default()),
-        describe_for_audit(after.policy.as_ref().expect("set")),
+        describe_for_audit(after.policy.as_ref().expect("the policy was set above")),
     );
     audit::write(
         tx,

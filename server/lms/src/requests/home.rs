@@ -96,7 +96,7 @@ fn course_summary(
         let regrades = regrades::counts(view, access)?;
         (course.open_regrades, course.my_regrades) = (regrades.open, regrades.mine);
         let pending = extensions::pending_count(view.store, access, MAX_COUNTED)?;
-        course.pending_extension_requests = u32::try_from(pending).expect("at most MAX_COUNTED");
+        course.pending_extension_requests = u32::try_from(pending).expect("the count is at most MAX_COUNTED");
     }
     Ok(course)
 }
@@ -115,7 +115,7 @@ fn needs_grading(store: &dyn Store, assignments: &[AssignmentRecord]) -> Result<
             break;
         }
     }
-    Ok(u32::try_from(waiting).expect("at most MAX_COUNTED"))
+    Ok(u32::try_from(waiting).expect("the count is at most MAX_COUNTED"))
 }
 
 /// Adds a student's current score, posted grades and due work to the home page. Due work is only added while the course

@@ -22,7 +22,7 @@ fn class() -> (Class, i64) {
     (class, noon)
 }
 
-#[allow(clippy::unnecessary_wraps, reason = "a request holds it so")]
+#[allow(clippy::unnecessary_wraps, reason = "the request field is an Option")]
 fn extension(noon: i64, reach_hours: u32, extra_hours: u32) -> Option<OutageExtension> {
     Some(OutageExtension {
         course: "cs101".into(),

@@ -53,7 +53,7 @@ pub fn get_statistics(view: &View<'_>, request: &v1::GetStatisticsRequest) -> Re
     let histogram = if has_histogram { statistics::histogram(percents).to_vec() } else { Vec::new() };
     Ok(v1::GetStatisticsResponse {
         students,
-        count: u32::try_from(stats.count).expect("at most STUDENTS_COUNTED"),
+        count: u32::try_from(stats.count).expect("the count is at most STUDENTS_COUNTED"),
         lowest: stats.lowest,
         lower_quartile: stats.lower_quartile,
         median: stats.median,

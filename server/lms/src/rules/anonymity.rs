@@ -38,7 +38,7 @@ fn draw_unused_number(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<u
             return Ok(number);
         }
     }
-    unreachable!("there are more numbers than students")
+    unreachable!("ran out of anonymous student numbers")
 }
 
 /// Assigns numbers to all students who submitted before anonymous grading was turned on. The first batch runs now, and

@@ -48,7 +48,7 @@ pub(crate) fn set_one_grade(
 }
 
 /// A grade to enter, either from a grader or from an automatic change such as a rubric update.
-#[allow(clippy::struct_excessive_bools, reason = "each says something else of the grade")]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct NewGrade<'a> {
     /// The score before any late deduction.
     pub(crate) score: i64,

@@ -102,7 +102,7 @@ fn with_texts<R: SharesTexts<Q>, Q>(recorded: &[u8], request: &Q) -> StoreResult
     Ok(response.encode_to_vec())
 }
 
-#[allow(clippy::needless_pass_by_value, reason = "as `map_err` gives it")]
+#[allow(clippy::needless_pass_by_value, reason = "`map_err` passes the error by value")]
 fn damaged(problem: DecodeError) -> StoreError {
     StoreError::Damaged { table: Table::Idempotency, problem: problem.to_string() }
 }

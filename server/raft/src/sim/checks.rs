@@ -82,7 +82,7 @@ pub(crate) struct Checks {
 /// Returns a 64-bit hash, for cheap comparisons.
 pub(crate) fn digest(bytes: &[u8]) -> u64 {
     let hash = blake3::hash(bytes);
-    u64::from_le_bytes(*hash.as_bytes().first_chunk().expect("32 bytes"))
+    u64::from_le_bytes(*hash.as_bytes().first_chunk().expect("a digest has 32 bytes"))
 }
 
 impl Checks {

@@ -42,7 +42,7 @@ impl<M: Machine> World<M> {
     /// clock, and the cluster would have good reason to accept the wrong time.
     pub(crate) fn draw_clock_fault(&mut self) -> i64 {
         let faults = if self.has_too_few_clocks() { &FAULTS_MS[..SMALL_FAULTS] } else { FAULTS_MS };
-        let error_ms = *self.rng.pick(faults).expect("there are faults");
+        let error_ms = *self.rng.pick(faults).expect("the fault list is not empty");
         let spacing = i64::try_from(self.checks.counters.clock_faults).unwrap_or(0) * FAULT_SPACING_MS;
         if error_ms < 0 { error_ms - spacing } else { error_ms + spacing }
     }
@@ -66,7 +66,7 @@ impl<M: Machine> World<M> {
     pub(crate) fn draw_shared_clock_fault(&mut self) -> i64 {
         let large: Vec<i64> =
             FAULTS_MS.iter().copied().filter(|error_ms| error_ms.unsigned_abs() > CONTINUITY_WINDOW_MS).collect();
-        *self.rng.pick(&large).expect("there are such faults")
+        *self.rng.pick(&large).expect("FAULTS_MS has an error larger than CONTINUITY_WINDOW_MS")
     }
 
     /// Returns the level of trust in a node's system clock.

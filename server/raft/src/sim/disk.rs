@@ -31,7 +31,7 @@ struct DiskState {
 
 /// The faults injected into a disk.
 #[derive(Debug, Default)]
-#[allow(clippy::struct_excessive_bools, reason = "each is a failure of its own")]
+#[allow(clippy::struct_excessive_bools, reason = "each fault is injected independently")]
 struct DiskFaults {
     full: bool,
     write_fails: bool,
@@ -68,7 +68,7 @@ impl SimDisk {
     pub fn crash(&self, rng: &mut Rng) -> usize {
         let mut state = self.0.borrow_mut();
         let unsynced = std::mem::take(&mut state.unsynced);
-        let kept = usize::try_from(rng.below(unsynced.len() as u64 + 1)).expect("no more than there are");
+        let kept = usize::try_from(rng.below(unsynced.len() as u64 + 1)).expect("the write count fits in usize");
         for batch in &unsynced[..kept] {
             write(&mut state.durable, batch);
         }

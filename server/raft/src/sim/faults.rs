@@ -135,7 +135,7 @@ impl<M: Machine> World<M> {
         let ids = self.ids();
         let leaders: Vec<NodeId> = ids.iter().copied().filter(|id| self.nodes[id].role.role == Role::Leader).collect();
         let choice = if leaders.is_empty() || !self.rng.chance(350) { ids } else { leaders };
-        *self.rng.pick(&choice).expect("there are nodes")
+        *self.rng.pick(&choice).expect("the cluster has at least one node")
     }
 
     /// Kills a node and schedules its restart after a random delay.
@@ -160,7 +160,7 @@ impl<M: Machine> World<M> {
         let mut ids = self.ids();
         while !all && ids.len() > 2 && self.rng.chance(500) {
             let at = self.rng.below(ids.len() as u64);
-            ids.remove(usize::try_from(at).expect("below a length"));
+            ids.remove(usize::try_from(at).expect("the index fits in usize"));
         }
         let counters = &mut self.checks.counters;
         *(if all { &mut counters.crashes_of_all } else { &mut counters.crashes_of_several }) += 1;
@@ -191,7 +191,7 @@ impl<M: Machine> World<M> {
 
     /// Arms a random failpoint, so that the node later crashes between two steps of its driver.
     fn arm_failpoint(&mut self, node: NodeId) {
-        let point = *self.rng.pick(Failpoint::ALL).expect("there are points");
+        let point = *self.rng.pick(Failpoint::ALL).expect("Failpoint::ALL is not empty");
         let times = match point {
             Failpoint::Stepped | Failpoint::Sent | Failpoint::Replied => 1 + self.rng.below(40),
             Failpoint::PersistWritten | Failpoint::PersistSynced | Failpoint::BeforeApply | Failpoint::StateWritten => {

@@ -28,7 +28,7 @@ impl<M: Machine> World<M> {
         let mut remaining_voters = voters.clone();
         while remaining_voters.len() > voters.len() / 2 || (remaining_voters.len() > 1 && self.rng.chance(300)) {
             let at = self.rng.below(remaining_voters.len() as u64);
-            remaining_voters.remove(usize::try_from(at).expect("below a length"));
+            remaining_voters.remove(usize::try_from(at).expect("the index fits in usize"));
         }
         let survives = |node: &NodeId| {
             let intact = self.nodes.get(node).is_some_and(|node| !node.is_damaged() && !node.retired);
@@ -103,7 +103,7 @@ impl<M: Machine> Node<M> {
     /// Previews a recovery from this stopped node.
     fn recovery_preview(&self) -> Result<RecoveryPreview, OpenError> {
         let directory = state_directory(&self.disk)?.unwrap_or_else(|| self.directory.clone());
-        let state = self.directories.get(&directory).expect("the directory that the log names was synced");
+        let state = self.directories.get(&directory).expect("the current state directory was synced");
         preview_recovery(&self.disk, &state.applied)
     }
 
@@ -116,7 +116,7 @@ impl<M: Machine> Node<M> {
     /// Runs all steps of a recovery.
     fn recover(&mut self, epoch: u64) -> Result<(), OpenError> {
         let directory = state_directory(&self.disk)?.unwrap_or_else(|| self.directory.clone());
-        let state = self.directories.get_mut(&directory).expect("the directory that the log names was synced");
+        let state = self.directories.get_mut(&directory).expect("the current state directory was synced");
         let recovery = recover(&self.disk, &state.applied, epoch)?;
         state.roster.apply_recovery(&recovery.conf_state);
         state.applied.conf_state = recovery.conf_state;

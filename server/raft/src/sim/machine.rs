@@ -170,7 +170,7 @@ impl<M: Machine> State<M> {
         match &entry.kind {
             CommittedKind::Command(data) => {
                 let result = match roster_ops::decode_command(data) {
-                    Command::Machine(_) => results.next().expect("one answer for each command"),
+                    Command::Machine(_) => results.next().expect("the state machine returns one result per command"),
                     Command::Roster(order) => order.apply(&mut self.roster),
                 };
                 hasher.update(&result.changes);

@@ -47,7 +47,7 @@ pub(crate) enum ProposalKind {
 }
 
 /// A simulated node. [`Node::crash`] resets the volatile fields, and all other fields survive a crash.
-#[allow(clippy::struct_excessive_bools, reason = "each says which of the shell's threads is at work")]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Node<M> {
     pub(crate) config: Config,
     pub(crate) disk: SimDisk,
@@ -115,7 +115,7 @@ impl<M: Machine> Node<M> {
         let mut config = Config::new(hello);
         adjust(&mut config);
         let disk = SimDisk::new();
-        bootstrap_log(&disk, &config.hello, voters).expect("an empty disk can be founded");
+        bootstrap_log(&disk, &config.hello, voters).expect("bootstrapping an empty disk succeeds");
         let state = State::new(bootstrap_state(&disk).expect("a simulated disk does not fail"));
         Self {
             config,
@@ -160,7 +160,7 @@ impl<M: Machine> Node<M> {
     pub(crate) fn start(&mut self, seed: u64, logger: &slog::Logger, now: u64) -> Result<Vec<Effect>, OpenError> {
         self.directory = state_directory(&self.disk)?.unwrap_or_else(|| INITIAL_DIRECTORY.to_owned());
         let state = self.directories.get(&self.directory);
-        self.state = state.expect("the directory that the log names was synced before the switch").clone();
+        self.state = state.expect("the state directory was synced before the log switched to it").clone();
         let directory = self.directory.clone();
         self.directories.retain(|name, _| *name == directory);
         let applied: Applied = self.state.applied.clone();

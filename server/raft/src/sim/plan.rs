@@ -145,7 +145,7 @@ struct Settings {
 impl Plan {
     /// Generates a random plan.
     pub(crate) fn draw(rng: &mut Rng) -> Self {
-        let nodes = *rng.pick(&[1, 2, 3, 3, 3, 3, 3, 5, 5, 5]).expect("there are sizes");
+        let nodes = *rng.pick(&[1, 2, 3, 3, 3, 3, 3, 5, 5, 5]).expect("the list is not empty");
         Self {
             nodes,
             faults: draw_faults(rng, nodes),
@@ -153,7 +153,7 @@ impl Plan {
             client_gap_ms: 10 + rng.below(70),
             reads_permille: 100 + rng.below(500),
             any_node_permille: 50 + rng.below(500),
-            synchronous_permille: *rng.pick(&[0, 400, 1_000]).expect("there are shares"),
+            synchronous_permille: *rng.pick(&[0, 400, 1_000]).expect("the list is not empty"),
             skew_ms: rng.below(200),
             disk_ms: 1 + rng.below(15),
             apply_ms: 1 + rng.below(20),
@@ -223,7 +223,7 @@ impl Churn {
         }
         let lag_ms = 100 + rng.below(200);
         let replace_ms = 1_000 + rng.below(3_000);
-        let target_voters = *rng.pick(&[3, 5, 5]).expect("there are numbers");
+        let target_voters = *rng.pick(&[3, 5, 5]).expect("the list is not empty");
         let target_voters = target_voters.max(usize::try_from(nodes | 1).unwrap_or(5));
         Self {
             changes,
@@ -268,7 +268,7 @@ fn draw_weighted<T: Copy>(rng: &mut Rng, weighted: &[(T, u64)]) -> T {
         drawn = drawn.saturating_sub(*weight);
         is_match
     });
-    chosen.or(weighted.last()).expect("there is something to choose from").0
+    chosen.or(weighted.last()).expect("the list is not empty").0
 }
 
 /// Picks the kinds of faults for a run, and their weights. Each kind appears in about half of all runs, and every run
@@ -298,11 +298,11 @@ impl Settings {
             keep_ms: if by_age { 2_000 + rng.below(4_000) } else { u64::MAX },
             cap_bytes: if rng.chance(300) { 20_000 } else { u64::MAX },
             cache_bytes: if rng.chance(500) { 0 } else { 1 << 20 },
-            max_message_bytes: *rng.pick(&[256, 2_048, 1 << 20]).expect("there are sizes"),
-            max_in_flight_messages: *rng.pick(&[4, 16, 256]).expect("there are numbers"),
-            max_apply_bytes: *rng.pick(&[512, 4_096, 1 << 20]).expect("there are sizes"),
-            max_unapplied_bytes: *rng.pick(&[2_048, 32_768, 1 << 20]).expect("there are sizes"),
-            max_pending_proposals: *rng.pick(&[4, 64, 1_024]).expect("there are numbers"),
+            max_message_bytes: *rng.pick(&[256, 2_048, 1 << 20]).expect("the list is not empty"),
+            max_in_flight_messages: *rng.pick(&[4, 16, 256]).expect("the list is not empty"),
+            max_apply_bytes: *rng.pick(&[512, 4_096, 1 << 20]).expect("the list is not empty"),
+            max_unapplied_bytes: *rng.pick(&[2_048, 32_768, 1 << 20]).expect("the list is not empty"),
+            max_pending_proposals: *rng.pick(&[4, 64, 1_024]).expect("the list is not empty"),
         }
     }
 }

@@ -50,7 +50,7 @@ pub(crate) fn decode_command(command: &[u8]) -> Command<'_> {
     match command.split_first() {
         Some((&MACHINE, command)) => Command::Machine(command),
         Some((&ROSTER, op)) => Command::Roster(RosterOp::decode(op)),
-        _ => panic!("a command of the log is the machine's or the roster's"),
+        _ => panic!("unknown command tag"),
     }
 }
 
@@ -81,7 +81,7 @@ impl RosterOp {
     fn decode(op: &[u8]) -> Self {
         let number = |from: usize| {
             let bytes = op.get(from..).and_then(|bytes| bytes.first_chunk::<NUMBER_BYTES>());
-            u64::from_be_bytes(*bytes.expect("an order is whole"))
+            u64::from_be_bytes(*bytes.expect("the roster operation is not truncated"))
         };
         let (node, metadata) = (number(1), number(1 + NUMBER_BYTES));
         match op[0] {

@@ -207,7 +207,7 @@ impl<M: Machine> World<M> {
                 });
             }
             Ok(Err(Halt::Violation(message))) => message,
-            Ok(Err(Halt::Died)) => unreachable!("a node's death ends with the event that it happened in"),
+            Ok(Err(Halt::Died)) => unreachable!("node crashes are handled within each event"),
             Err(panic) => format!("panicked: {}", panic_message(&*panic)),
         };
         self.log_event(|| format!("VIOLATION: {message}"));
@@ -331,7 +331,7 @@ impl<M: Machine> World<M> {
     }
 
     pub(crate) fn node(&mut self, id: NodeId) -> &mut Node<M> {
-        self.nodes.get_mut(&id).expect("nodes are never taken away")
+        self.nodes.get_mut(&id).expect("nodes are never removed from the simulation")
     }
 
     fn alive(&self, id: NodeId, generation: u64) -> bool {

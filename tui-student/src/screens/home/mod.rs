@@ -75,7 +75,7 @@ impl Section {
 }
 
 /// The home screen, which the student sees after signing in.
-#[expect(clippy::struct_field_names, reason = "the home as the server tells it is one of its parts")]
+#[expect(clippy::struct_field_names, reason = "`home` holds the GetHome response")]
 pub struct Home {
     home: LiveQuery<v1::GetHomeResponse>,
     /// The timestamp of the displayed data, if that data came from the local cache.

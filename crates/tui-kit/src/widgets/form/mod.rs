@@ -137,7 +137,7 @@ impl Form {
     pub fn choice(&self, name: &str) -> &str {
         match &self.field(name).input {
             Input::Choice(options, chosen) => options.get(*chosen).map_or("", |(value, _)| value),
-            _ => panic!("the field `{name}` is no choice"),
+            _ => panic!("the field `{name}` is not a choice field"),
         }
     }
 

@@ -170,7 +170,7 @@ pub fn syntax_runs(language: &Language, source: &str) -> Vec<Run> {
 }
 
 #[derive(Default)]
-#[allow(clippy::struct_excessive_bools, reason = "independent states")]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 struct Builder {
     style: Style,
     formulas: Rc<Formulas>,

@@ -80,7 +80,7 @@ pub(crate) fn compute(
             students: tally.students,
             graded: tally.graded,
             waiting: tally.waiting,
-            given: u32::try_from(tally.scores.len()).expect("at most STUDENTS_COUNTED"),
+            given: u32::try_from(tally.scores.len()).expect("the count is at most STUDENTS_COUNTED"),
             mean: statistics.map(|statistics| statistics.mean),
         })
     };

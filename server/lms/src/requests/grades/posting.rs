@@ -58,7 +58,7 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
         reason: &"",
     };
     audit::write(tx, entry);
-    Ok(v1::PostGradesResponse { changed: u32::try_from(chosen.len()).expect("at most MAX_POSTED") })
+    Ok(v1::PostGradesResponse { changed: u32::try_from(chosen.len()).expect("MAX_POSTED fits in u32") })
 }
 
 /// Returns the grades that posting (or hiding) the whole assignment would change, by user id.

@@ -201,7 +201,7 @@ impl Exam {
             }
             self.class.world.run_with_key("", "", Body::Advance(Advance::default()));
         }
-        panic!("the schedule never comes to rest");
+        panic!("jobs are still due after 20 Advance commands");
     }
 
     /// Changes the settings of the quiz's assignment.

@@ -124,7 +124,7 @@ fn score_batch(
         let id = [b"regrade ", &**last].concat();
         schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Regrade(next)) });
     }
-    Ok(BatchResult { scanned: rows.len(), changed: u32::try_from(changes.len()).expect("at most BATCH"), more })
+    Ok(BatchResult { scanned: rows.len(), changed: u32::try_from(changes.len()).expect("BATCH fits in u32"), more })
 }
 
 fn audit_score_changes(

@@ -32,7 +32,7 @@ fn statistics_include_only_first_attempts() {
 }
 
 #[test]
-#[allow(clippy::cast_precision_loss, reason = "a few small numbers")]
+#[allow(clippy::cast_precision_loss, reason = "the test values are small")]
 fn discrimination_matches_point_biserial_formula() {
     // Compare with the textbook formula, for x = 1 1 1 0 0 and y = 8 7 9 4 6.
     let mut sums = CorrelationSums::default();

@@ -195,7 +195,7 @@ fn select_attempt(attempts: &[CompletedAttempt], select_attempt: KeepScore) -> O
         KeepScore::Latest => Some((latest, latest.score)),
         KeepScore::Average => {
             let sum: i64 = attempts.iter().map(|it| it.score).sum();
-            let count = i64::try_from(attempts.len()).expect("few attempts");
+            let count = i64::try_from(attempts.len()).expect("the attempt count fits in i64");
             Some((latest, score::round_half_up(1, sum, count)))
         }
         KeepScore::Highest | KeepScore::Unspecified => {

@@ -135,7 +135,7 @@ pub(super) fn send(class: &mut Class, request: Request) {
         Request::RerunChecks(it) => Body::RerunChecks(it),
         Request::ChangeGrades(it) => Body::ChangeGrades(it),
         Request::RecalculateGrades(it) => Body::RecalculateGrades(it),
-        other => panic!("no test sends {other:?}"),
+        other => panic!("the fixture doesn't support {other:?}"),
     };
     let result = class.world.run_with_key("ines", "", body).result;
     assert!(matches!(result, Some(outcome::Result::Response(_))), "{result:?}");
