@@ -205,9 +205,7 @@ fn record(
     let marked = GradeRecord { check_in: Some(mark), ..entered.clone() };
     settle::put_grade(tx, assignment, Some(&entered), &marked)?;
     counts::set_needs_grading(tx, assignment, user_id, false)?;
-    // Notify all staff. The usual grade event only reaches the staff of the student's own sections. If the student
-    // attended another section, that section's TA would miss it.
-    tx.event(EventKind::Grading, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
+    notify_all_staff(tx, assignment);
     Ok(marked)
 }
 
@@ -238,7 +236,14 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
     let student = user_id.to_owned();
     let audience = if before.posted { Audience::UserAndStaff(student) } else { Audience::StaffOf(student) };
     tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
+    notify_all_staff(tx, assignment);
     Ok(())
+}
+
+/// Notifies all staff that attendance changed. The usual grade event only reaches the staff of the student's own
+/// sections. If the student attended another section, that section's TA would miss it.
+fn notify_all_staff(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) {
+    tx.event(EventKind::Grading, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
 }
 
 fn row(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> Result<v1::AttendanceRow> {

@@ -111,6 +111,15 @@ fn clearing_attendance_removes_the_grade() {
 }
 
 #[test]
+fn clearing_attendance_notifies_all_staff() {
+    let mut class = class();
+    mark(&mut class, "tom", "ada", Presence::Present).unwrap();
+    class.world.events.clear();
+    mark(&mut class, "tom", "ada", Presence::Unspecified).unwrap();
+    assert!(class.world.events.iter().any(|event| event.audience == crate::Audience::Staff));
+}
+
+#[test]
 fn attendance_never_replaces_manually_entered_grade() {
     let mut class = class();
     let (course, assignment, user) = ("cs101".into(), "lab".into(), "ada".into());
