@@ -353,6 +353,22 @@ fn grader_can_fetch_history_and_diff_attempts() {
     );
 }
 
+#[test]
+fn diff_shows_changes_to_both_mode_and_line_ends() {
+    let class = Class::shared();
+    let homework = Homework::new(&class, "git-diff-mode", &[]);
+    let clone = homework.clone_to("clone");
+    clone.commit("a.py", "one\n");
+    clone.ok(&["push"]);
+    clone.commit("a.py", "one\r\n");
+    clone.ok(&["update-index", "--chmod=+x", "a.py"]);
+    clone.ok(&["commit", "-m", "Make a.py executable"]);
+    clone.ok(&["push"]);
+
+    let diff = class.instructor.run(&["submission", "diff", &homework.name, "ada"]).json();
+    assert_eq!(diff["files"][0]["note"], "now executable, only the line ends or the encoding differ");
+}
+
 /// A modified client can send arbitrary bytes as its git pack. A new clone must still contain the submitted files.
 #[test]
 fn clone_ignores_damaged_git_pack() {

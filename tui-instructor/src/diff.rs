@@ -41,8 +41,8 @@ pub struct FileDiff {
     pub change: &'static str,
     /// The hunks, in the unified format of `diff -u`.
     pub hunks: String,
-    /// A remark shown next to the file name, such as `now executable` or `too large to compare`. May be empty.
-    pub note: &'static str,
+    /// Remarks shown next to the file name, such as `now executable` or `too large to compare`.
+    pub notes: Vec<&'static str>,
 }
 
 /// Selects the older of the two attempts to compare.
@@ -68,7 +68,7 @@ pub async fn load(assignment: &AssignmentRef, user: &str, base: Base, to: u32, s
     if old.text != new.text {
         let change = change(!old.text.is_empty(), !new.text.is_empty());
         let hunks = hunks_in_background(old.text.clone(), new.text.clone()).await?;
-        files.push(FileDiff { name: TEXT_NAME.into(), change, hunks, note: "" });
+        files.push(FileDiff { name: TEXT_NAME.into(), change, hunks, notes: Vec::new() });
     }
     let mut pairs: BTreeMap<&str, [Option<&v1::FileRef>; 2]> = BTreeMap::new();
     for (side, attempt) in [&old, &new].into_iter().enumerate() {
@@ -111,29 +111,31 @@ async fn compare(
         FileDiff { name: name.into(), change: change(pair[0].is_some(), pair[1].is_some()), ..FileDiff::default() };
     if let [Some(old), Some(new)] = pair {
         if old.executable != new.executable {
-            diff.note = if new.executable { "now executable" } else { "no longer executable" };
+            diff.notes.push(if new.executable { "now executable" } else { "no longer executable" });
         }
         if old.digest == new.digest {
-            return Ok(Some(diff).filter(|diff| !diff.note.is_empty()));
+            return Ok(Some(diff).filter(|diff| !diff.notes.is_empty()));
         }
     }
     let sizes = pair.map(|file| file.map_or(0, |file| file.size));
     if sizes[0].max(sizes[1]) > MAX_FILE_BYTES || sizes[0] + sizes[1] > *budget {
-        return Ok(Some(FileDiff { note: "too large to compare", ..diff }));
+        diff.notes.push("too large to compare");
+        return Ok(Some(diff));
     }
     *budget -= sizes[0] + sizes[1];
     let mut texts = [String::new(), String::new()];
     for (text, file) in texts.iter_mut().zip(pair) {
         let Some(file) = file.filter(|file| file.size > 0) else { continue };
-        match decode(&transfer::download_bytes(file, session).await?) {
-            Some(decoded) => *text = decoded.text,
-            None => return Ok(Some(FileDiff { note: "not a text file", ..diff })),
-        }
+        let Some(decoded) = decode(&transfer::download_bytes(file, session).await?) else {
+            diff.notes.push("not a text file");
+            return Ok(Some(diff));
+        };
+        *text = decoded.text;
     }
     let [old, new] = texts;
     diff.hunks = hunks_in_background(old, new).await?;
     if diff.hunks.is_empty() && sizes != [0, 0] {
-        diff.note = "only the line ends or the encoding differ";
+        diff.notes.push("only the line ends or the encoding differ");
     }
     Ok(Some(diff))
 }
@@ -162,8 +164,8 @@ fn hunks(old: &str, new: &str) -> String {
 impl FileDiff {
     /// Returns the line that introduces the file, such as `walk.py (changed, now executable)`.
     pub fn heading(&self) -> String {
-        let separator = if self.note.is_empty() { "" } else { ", " };
-        format!("{} ({}{separator}{})", text::clean(&self.name), self.change, self.note)
+        let separator = if self.notes.is_empty() { "" } else { ", " };
+        format!("{} ({}{separator}{})", text::clean(&self.name), self.change, self.notes.join(", "))
     }
 
     /// Counts the lines that start with `sign`.
@@ -194,7 +196,8 @@ impl Diff {
     pub fn to_json(&self) -> Value {
         let file = |file: &FileDiff| {
             json!({
-                "name": file.name, "change": file.change, "note": Some(file.note).filter(|note| !note.is_empty()),
+                "name": file.name, "change": file.change,
+                "note": (!file.notes.is_empty()).then(|| file.notes.join(", ")),
                 "lines_added": file.count('+'), "lines_removed": file.count('-'), "hunks": file.hunks,
             })
         };

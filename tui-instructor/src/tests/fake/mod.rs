@@ -178,7 +178,7 @@ impl Fake {
             Read::Diff(_, Base::Attempt(before) | Base::Before(before), to) => {
                 let hunks =
                     format!("@@ -1,2 +1,2 @@\n def minutes():\n-\treturn 0\n+    return {}\n", "1 + ".repeat(30));
-                let file = FileDiff { name: "minutes.py".into(), change: "changed", hunks, note: "" };
+                let file = FileDiff { name: "minutes.py".into(), change: "changed", hunks, notes: Vec::new() };
                 Message::Diff(Ok(Diff { from: before - 1, to: *to, files: vec![file] }))
             }
             Read::Marks(place) => {
