@@ -29,7 +29,7 @@ fn subject() -> Subject {
 lectern_tests::pty_suite!(subject);
 
 /// Starts the program and navigates from the home screen, through the grading queue, to Ada's submission.
-fn open_ada_submission(class: &Class) -> Terminal {
+fn open_grading_screen(class: &Class) -> Terminal {
     let mut terminal = launch(class).start();
     terminal.wait_for("1 to grade");
     terminal.keys("w");
@@ -38,6 +38,12 @@ fn open_ada_submission(class: &Class) -> Terminal {
     terminal.keys("enter");
     terminal.wait_for("Ada");
     terminal.keys("enter");
+    terminal
+}
+
+/// Opens the grading screen, and waits until it shows Ada's essay.
+fn open_ada_submission(class: &Class) -> Terminal {
+    let mut terminal = open_grading_screen(class);
     terminal.wait_for("Every symmetry has its conserved quantity.");
     terminal
 }
@@ -51,6 +57,13 @@ fn await_score(class: &Class, wanted: &str) {
     wait::until(&format!("the score {wanted}"), lectern_tests::terminal::TIMEOUT, || {
         (score(class).as_deref() == Some(wanted)).then_some(())
     });
+}
+
+#[test]
+fn grader_is_told_why_pdf_is_not_shown() {
+    let class = class(1);
+    class.student.run(&["submit", "cs101/hw1", &class.file("a.pdf", "Plain text with the wrong extension.")]).ok();
+    open_grading_screen(&class).wait_for("a.pdf is not shown here: this is not a PDF file.");
 }
 
 #[test]

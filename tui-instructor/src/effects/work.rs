@@ -150,7 +150,7 @@ fn too_large(max_bytes: u64) -> FileText {
     FileText::Refused(format!("it is larger than {}", text::size(max_bytes)))
 }
 
-/// Fetches the text of a PDF or Word document. Returns `FileText::Other` if the cluster can't extract it.
+/// Fetches the text of a PDF or Word document. If the cluster can't extract it, returns the reason.
 async fn document_text(session: &Session, file: &v1::FileRef) -> FileText {
     let request =
         v1::ReadFilePagesRequest { file_id: file.file_id.clone(), first_page: 1, page_count: MAX_DOCUMENT_PAGES };
@@ -164,7 +164,11 @@ async fn document_text(session: &Session, file: &v1::FileRef) -> FileText {
             FileText::Pages(answer.pages.iter().map(page).collect::<Vec<_>>().join("\n\n"))
         }
         Err(error) if error.is_transient() => FileText::Failed(error.into()),
-        Err(_) => FileText::Other,
+        Err(error) => {
+            // The message ends with advice for the file's author, which a grader can't follow.
+            let message = error.to_string();
+            FileText::Refused(message.rsplit_once("; ").map_or(message.as_str(), |(cause, _)| cause).to_owned())
+        }
     }
 }
 

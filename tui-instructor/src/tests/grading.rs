@@ -182,7 +182,7 @@ fn unfetched_files_are_not_shown_as_loading() {
         }
     });
     program.keys("V");
-    program.assert_shows("part29.py (0 B) is not shown here.");
+    program.assert_shows("part29.py is not shown here: only");
 }
 
 #[test]

@@ -144,17 +144,17 @@ impl GradingScreen {
             Some(FileText::Notebook(notebook)) => {
                 self.view_text(model, (&file.file_id, &file.name), notebook.text(), work, area, canvas);
             }
-            Some(FileText::Refused(reason)) => {
-                let notice = text::clean(&format!("{} is not shown here: {reason}.", file.name));
-                let hint = Line::styled("Press o to open it in your own viewer.", theme.dim);
-                canvas.lines(area, text::wrapped(&notice, area.width, theme.text).chain([hint]));
-            }
+            Some(FileText::Refused(reason)) => draw_refusal(&file.name, reason, area, canvas),
             Some(FileText::Failed(failure)) => placeholders::draw_failure(failure, "the file", area, canvas),
             None if at < MAX_SHOWN_FILES => canvas.line(
                 area,
                 Line::styled(format!("Fetching {} {}", text::clean(&file.name), canvas.ctx.glyphs.ellipsis), theme.dim),
             ),
-            Some(FileText::Other) | None => canvas.lines(
+            None => {
+                let reason = format!("only the first {MAX_SHOWN_FILES} files are loaded");
+                draw_refusal(&file.name, &reason, area, canvas);
+            }
+            Some(FileText::Other) => canvas.lines(
                 area,
                 [
                     Line::raw(format!("{} ({}) is not shown here.", text::clean(&file.name), text::size(file.size))),
@@ -484,4 +484,12 @@ pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext
         _ => {}
     }
     vec![Line::styled(label, status_style(status, ctx))]
+}
+
+/// Draws the reason why a file is not shown, and how to open it instead.
+fn draw_refusal(file_name: &str, reason: &str, area: Rect, canvas: &mut Canvas<'_>) {
+    let theme = canvas.ctx.theme;
+    let notice = text::clean(&format!("{file_name} is not shown here: {reason}."));
+    let hint = Line::styled("Press o to open it in your own viewer.", theme.dim);
+    canvas.lines(area, text::wrapped(&notice, area.width, theme.text).chain([hint]));
 }
