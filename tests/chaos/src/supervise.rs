@@ -81,7 +81,9 @@ fn command(options: &Options, seed: u64) -> std::io::Result<Command> {
         Ok(()) => {
             let unshare_args = isolation::unshare();
             let mut command = Command::new(unshare_args[0]);
-            command.args(&unshare_args[1..]).arg(current_exe);
+            // Process 1 of the namespace inherits an orphan from every sandbox. Make it a shell, which reaps them.
+            // Otherwise a long run would use up the machine's process ids. `exit` keeps the shell from calling exec.
+            command.args(&unshare_args[1..]).args(["sh", "-c", r#""$@"; exit"#, "sh"]).arg(current_exe);
             (command, "namespaces")
         }
         Err(why) => {
