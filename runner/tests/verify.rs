@@ -1,6 +1,5 @@
 //! Tests for `lectern-runner verify`.
 
-#[allow(dead_code, reason = "the test helpers are shared with other files")]
 use std::fs;
 use std::process::Command;
 

@@ -192,7 +192,10 @@ fn queued_checks_survive_leader_crash() {
     fixture.class.cluster.kill(leader);
     assert!(before.waiting >= 200, "{before:?}");
 
-    let after = wait::until("an empty queue", TIMEOUT, || Some(counts()).filter(|it| it.waiting + it.running == 0));
+    let after = wait::until_ok("an empty queue", TIMEOUT, || {
+        let counts = counts();
+        if counts.waiting + counts.running == 0 { Ok(counts) } else { Err(format!("{counts:?}")) }
+    });
     assert_eq!((after.checked, after.failed), (2 * ATTEMPTS_PER_STUDENT, 0));
     let results = fixture.class.instructor.run(&["checker", "results", "cs101/hw1"]).json();
     let text = |value: &Value| value.as_str().expect("a text").to_owned();

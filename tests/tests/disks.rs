@@ -232,7 +232,7 @@ fn flip_bits(file: &Path, positions: impl Iterator<Item = f64>) {
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,
         clippy::cast_sign_loss,
-        reason = "a place in a file"
+        reason = "the offset is within a small file"
     )]
     for fraction in positions {
         let offset = (bytes.len() as f64 * fraction) as usize;

@@ -100,7 +100,7 @@ fn sync_until(stop: &AtomicBool, path: &Path) -> io::Result<Stats> {
 }
 
 /// Measures the disk's sequential write rate in bytes per second, including a final sync.
-#[allow(clippy::cast_precision_loss, reason = "for people")]
+#[allow(clippy::cast_precision_loss, reason = "the value is only displayed")]
 pub fn sequential_rate(dir: &Path) -> io::Result<f64> {
     let mut file = File::create(dir.join("sequence"))?;
     let block: Vec<u8> = (0..MIB).map(|at| u8::try_from(at * 31 % 251).unwrap_or_default()).collect();

@@ -137,7 +137,7 @@ fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
     Ok(etcd.is_some())
 }
 
-#[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
+#[allow(clippy::print_stdout, reason = "the report is the output of this program")]
 fn print_line(text: &str) {
     println!("{text}");
 }

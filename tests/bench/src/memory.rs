@@ -42,7 +42,7 @@ pub struct Resident {
 
 impl Resident {
     /// Measures the current memory use of a system's nodes.
-    #[allow(clippy::cast_precision_loss, reason = "for people")]
+    #[allow(clippy::cast_precision_loss, reason = "the value is only displayed")]
     pub fn of(system: &dyn System) -> Self {
         let nodes = system.processes();
         let mean = |bytes: fn(u32) -> u64| {

@@ -17,7 +17,7 @@ use crate::plan::Kind;
 ///
 /// Exit codes: 0 success, 1 violation found, 2 the test could not run, 130 interrupted.
 #[derive(Clone, Debug, Parser)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+#[expect(clippy::struct_excessive_bools, reason = "each field is a command-line flag")]
 #[command(name = "lectern-chaos", version)]
 pub struct Options {
     /// How long to inject faults

@@ -157,7 +157,7 @@ async fn execute(options: &Options, seed: u64, isolated: bool) -> Result<Report,
     Ok(report)
 }
 
-#[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
+#[allow(clippy::print_stdout, reason = "the report is the output of this program")]
 fn print_report(report: &Report, json: bool) {
     if json {
         eprint!("\n{report}");

@@ -124,7 +124,7 @@ pub struct MarkArgs {
     pub assignment: AssignmentRef,
     /// Username or id.
     pub user: String,
-    /// Rubric scores, such as `right=mostly` (a level), `style=names,twice` (several levels), `proof=2.5` (points) or
+    /// Rubric scores, such as `right=mostly` (a level), `style=names,tabs` (several levels), `proof=2.5` (points) or
     /// `style=` (no level applies). In a quiz, use the question's number: `3=2.5`.
     #[arg(value_parser = parse_mark)]
     pub marks: Vec<MarkArg>,
