@@ -57,7 +57,7 @@ type BenchResult<T> = Result<T, Box<dyn Error + Send + Sync>>;
 struct Args {
     #[command(subcommand)]
     alone: Option<LecternBenchmark>,
-    /// Run a shorter benchmark (under ten minutes).
+    /// Run a shorter benchmark (about ten minutes).
     #[arg(long)]
     quick: bool,
     /// Print the results as JSON on the last line.
