@@ -273,8 +273,8 @@ fn outbox_is_not_flushed_with_token_of_another_user() {
     };
     run_with_token(&class.student, &bob, &["status"]).ok();
     assert_eq!((attempts(&bob), attempts(&ada)), (Some(0), Some(0)));
-    // Listing Ada's attempts also sent her queued work. The list command was the first to reach the cluster with her
-    // token.
+    // The `attempts(&ada)` call above was the first to reach the cluster with Ada's token. It listed no attempts, then
+    // sent her queued work.
     assert_eq!(attempts(&ada), Some(1));
 }
 

@@ -50,7 +50,7 @@ fn class_with_quiz(nodes: u32, settings: &str) -> Class {
 /// If a quiz was left unpublished, running `quiz create` again finishes creating it. This only works if the questions
 /// are the same.
 #[test]
-fn creating_an_unpublished_quiz_again_finishes_it() {
+fn rerunning_create_publishes_half_created_quiz() {
     let class = class_with_quiz(1, "");
     let same = class.file("same.toml", "[[entry]]\nitem = 1\n");
     let other = class.file("other.toml", "[[entry]]\nitem = 2\n");

@@ -414,7 +414,7 @@ async fn in_memory_keys_prevent_duplicate_submission() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn refusal_is_returned_if_outbox_is_unwritable() {
+async fn outbox_write_error_does_not_hide_server_refusal() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
     let unavailable = ClientError::unavailable("NO_LEADER", "no leader");

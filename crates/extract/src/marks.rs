@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quoting_replaces_placeholder_with_page_reference() {
+    fn formula_placeholder_is_quoted_as_page_reference() {
         let text = "The matrix is ⟦formula⟧.\n⟦picture⟧\nA byte has 2⁸ values.";
         assert_eq!(quotable(text, 3), "The matrix is (formula on page 3).\nA byte has 2⁸ values.");
     }

@@ -60,8 +60,8 @@ impl UseWatch {
 
     /// Stores the paths of the files that are still in place and unused.
     pub(super) fn save(mut self, environment: &Environment) -> Result<()> {
-        // Treat all files as used if inotify lost events, or if it didn't even report that `setup.sh` was opened. The
-        // latter means that this file system doesn't report events.
+        // Treat all files as used if inotify lost events or doesn't work on this file system. `setup.sh` is always
+        // opened, so if it looks unused, inotify isn't working.
         if !self.remove_used() || self.files.values().any(|(name, _)| name == Path::new("source/setup.sh")) {
             self.files.clear();
         }

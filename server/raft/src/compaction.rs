@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn requested_cut_respects_bounds() {
+    fn requested_compaction_keeps_needed_entries() {
         let cut = |safe, snapshot, through| Bounds { safe, snapshot }.requested_cut(&term_index(50), through);
         assert_eq!(cut(40, None, 40), Some(40));
         assert_eq!(cut(39, None, 40), None, "not applied yet");

@@ -21,7 +21,7 @@ pub struct Hello {
 pub struct Greeting {
     /// The sender's identity.
     pub hello: Hello,
-    /// The log index up to which the sender knows the configuration. See [`crate::Status::configured_at`].
+    /// The sender's configuration includes all changes up to this log index. See [`crate::Status::configured_at`].
     pub configured_at: u64,
     /// True if the sender is a member of the configuration at `configured_at`.
     pub member: bool,

@@ -23,7 +23,7 @@ const BYTES_IN_FLIGHT: u32 = 2 << 20;
 const BACKOFF_WEIGHT: u32 = 8;
 /// The upload rate at full backoff, which is low enough for a shared disk.
 const BACKOFF_MIB_PER_SECOND: u64 = 16;
-/// The time in which a full backoff fades to nothing.
+/// How long uploads take to return to full speed after backing off.
 const RECOVERY: Duration = Duration::from_secs(2);
 /// A command is slow if it takes more than this many times the usual latency.
 const SLOW_FACTOR: u32 = 3;

@@ -187,7 +187,7 @@ mod tests {
 
     /// Commands are still accepted while the clock is unconfirmed.
     #[test]
-    fn unconfirmed_clock_counts_as_outage() {
+    fn period_with_unconfirmed_clock_counts_as_outage() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
         contact.mark_awake(1_000, true);

@@ -104,7 +104,7 @@ const MAX_CHUNKS_QUEUED: usize = 256;
 /// The maximum KiB of in-flight writes per account. This is enough for two writes of the maximum size, or about 30
 /// chunks.
 const MAX_WRITE_KIB_PER_ACCOUNT: usize = 8 << 10;
-/// The maximum KiB of large requests being read or handled for one account.
+/// The per-account limit on the total size of large in-flight requests, in KiB. Includes requests still being read.
 const MAX_REQUEST_KIB_PER_ACCOUNT: usize = MAX_WRITE_KIB_PER_ACCOUNT;
 /// The maximum KiB of large requests being read or handled across all accounts.
 const MAX_REQUEST_KIB_TOTAL: usize = 256 << 10;

@@ -78,7 +78,7 @@ impl Operator {
         }
     }
 
-    /// Returns the operator whose name is validly signed in the request metadata, and the time of signing.
+    /// Verifies the signed operator name in the request metadata. Returns the operator and the signature's timestamp.
     fn from_signed_metadata<Q: Call>(request: &Request<Q>, prover: &Prover) -> Option<(Self, i64)> {
         let text = |key| request.metadata().get(key)?.to_str().ok();
         let (name, proof) = (text(proof::OPERATOR)?, text(proof::OPERATOR_PROOF)?);

@@ -60,7 +60,7 @@ pub enum Change {
 /// The response to a successful write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WriteResult {
-    /// The name after the write.
+    /// The user's name after the write, parsed back into the number that it encodes.
     Name(u64),
     /// The title and revision after the write.
     Title(Version),

@@ -1,4 +1,4 @@
-//! The types for grading without a rubric: a grader's typed input, and the save that sends it to the cluster.
+//! Tracks a grade without a rubric, from the grader's input until the cluster has saved it.
 
 use lectern_cli::format::points;
 use lectern_proto::v1;

@@ -91,7 +91,7 @@ fn renders_home() {
 }
 
 #[test]
-fn renders_daily_work() {
+fn renders_student_gradebook_and_assignment_screens() {
     snapshot_states("student", "enter 6 I");
     snapshot_ready("gradebook_typing", "enter 6 e 7 . 5");
     snapshot_ready("duplicate_form", "enter d");

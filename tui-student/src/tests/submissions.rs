@@ -273,7 +273,7 @@ fn sign_out_warns_about_pending_submission() {
 }
 
 #[test]
-fn late_work_request_shows_as_not_submitted() {
+fn late_work_awaiting_approval_is_shown_as_not_submitted() {
     let (mut harness, sent) = submit_draft();
     harness.finish(
         &sent,

@@ -9,7 +9,7 @@ use crate::request::Turn;
 /// The number of recent tutor turns to scan for questions that the tutor asked the student.
 const RECENT_TURNS: usize = 3;
 
-/// The conversation and assignment that an answer's guard is built from.
+/// The inputs for building a [`Guard`], which checks a tutor's answer for leaked solutions.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Subject<'a> {
     /// The text of the assignment that the question is about, or empty if there is none.

@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn withheld_answer_keeps_best_passage() {
+    fn best_passage_is_still_quoted_when_answer_is_withheld() {
         let mut composer = composer(&[]);
         composer.record(Event::Withheld(Verdict::RevealsAnswer));
         let (body, answer) = composer.compose(&Outcome::Answered(End::Cancelled)).expect("an answer");

@@ -198,8 +198,9 @@ fn assignments_to_search(asked: &QuestionContext, level: Level) -> Assignments {
     }
 }
 
-/// Chooses the answer's style. Looks for a topic in the question, then in its assignment, then in the best passage's
-/// titles.
+/// Chooses the answer's style from the student's requested style or their mastery of the topic.
+///
+/// To identify the topic, searches the question, then the assignment, then the titles of the top search result.
 fn adapt(asked: &QuestionContext, found: &[Passage]) -> Adaptation {
     let settings = asked.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
     let assignment = settings.map(|it| format!("{}\n{}", it.title, it.topics.join("\n"))).unwrap_or_default();

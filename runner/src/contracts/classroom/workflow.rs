@@ -43,8 +43,8 @@ pub struct Job {
     /// The variables from the `env:` sections of the workflow and the job. Their `${{ … }}` expressions are not yet
     /// expanded.
     pub variables: Vec<(String, String)>,
-    /// Values that expressions can read: `matrix.*`, and properties such as `steps.ID.outcome` for the actions that
-    /// Lectern skips.
+    /// The values available in `${{ … }}` expressions, such as `matrix.*`. When Lectern skips an action, it sets
+    /// `steps.ID.outcome` and `steps.ID.conclusion` to `success` here.
     pub properties: BTreeMap<String, String>,
     pub steps: Vec<JobStep>,
 }

@@ -213,7 +213,7 @@ fn erasure_removes_user_from_tables_marked_deleted() {
 }
 
 #[test]
-fn course_deletion_empties_tables_marked_deleted() {
+fn deleting_course_empties_tables_whose_policy_is_delete() {
     let mut class = Scene::new().class;
     class.team_up();
     class.submit_as_team("lab");

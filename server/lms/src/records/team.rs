@@ -219,9 +219,10 @@ pub(crate) fn co_submitters(
 
 /// Returns the other team members who get the same grade when this student's attempt is graded.
 ///
-/// Excludes members who have an individual grade, have left the course, or aren't visible to the grader. A member is
-/// also excluded if their counted submission differs from this student's, unless the member's current grade is for this
-/// attempt.
+/// A member is included if all of these hold:
+/// - They have no individual grade.
+/// - They are still in the course, and visible to the grader.
+/// - Their current grade is for this attempt, or the same submission counts for both students.
 pub(crate) fn graded_with(
     store: &dyn Store,
     access: &CourseAccess,

@@ -533,7 +533,7 @@ fn legacy_link_without_sis_id_requires_matching_username() {
 /// Release 0.2.0 did not record whether an email address came from the identity provider. So unlinking the wrong person
 /// leaves their address on the account, until the real owner signs in.
 #[test]
-fn owner_sign_in_replaces_wrongly_linked_email_address() {
+fn wrong_email_is_replaced_when_account_owner_signs_in() {
     let mut campus = Campus::new();
     campus.sign_in_at_level_9("otto", person("otto", "4711"));
     campus.unlink("alma").unwrap();

@@ -62,8 +62,7 @@ pub(crate) struct NewGrade<'a> {
     pub(crate) by_rubric: bool,
     /// Whether the grade is for this team member only.
     pub(crate) is_individual: bool,
-    /// If true, the grade is posted when the assignment uses automatic posting. False for recalculations, which leave
-    /// the grade posted or unposted as it was.
+    /// Whether the grade may be posted automatically. False for recalculations, which never post or unpost a grade.
     pub(crate) may_post: bool,
     /// The action to record in the audit trail, such as `grade.set`.
     pub(crate) action: &'a str,

@@ -22,7 +22,7 @@ use crate::shared::{self, SharedScreens};
 /// meantime.
 static IN_FLIGHT_KEYS: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
-/// Tracks a screen's text while it is being sent, along with its local draft.
+/// Tracks a message's send request and its locally saved draft.
 #[derive(Default)]
 pub(super) struct ComposeDraft {
     sending: Mutation<Change>,

@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn hint_for_keys_depends_on_number_of_citations() {
+    fn shortcut_hint_depends_on_citation_count() {
         let mut answered = conversation(v1::AskedOf::Instructor, 1, true);
         let ctx = RenderContext::new(crate::theme::ThemeName::Mono, false);
         let mut hint_for = |pages: &[u32]| {

@@ -75,8 +75,8 @@ fn earlier_waiting_checks(
 
 /// Gives the student's queue position to their newest check.
 ///
-/// The older check that held the position moves behind every student's newest check. However, the older check keeps its
-/// priority if another student shares it as their newest check.
+/// The student's previous check moves to a lower-priority lane. If that check is shared and is still another student's
+/// newest, it keeps its position instead.
 fn take_queue_position(tx: &mut Tx<'_, '_>, check: &mut CheckRecord, earlier: &[CheckRecord]) {
     if earlier.first().is_some_and(|it| it.check_id == check.check_id) {
         return;

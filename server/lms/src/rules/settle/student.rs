@@ -190,7 +190,8 @@ impl<'a> Student<'a> {
         }
         let mut steps = derive::explain(&self.works[at], &outcome, unfrozen);
         if stored.attempt > 0 && self.cells[at].submissions.is_empty() {
-            // The `Frozen` step shows the score under the current rules, which is unknown once the work is deleted.
+            // The submissions were deleted, so we can't calculate the score that the current rules would give.
+            // Omit the `Frozen` step, which shows that score.
             steps.retain(|step| step.kind() != ScoreStepKind::Frozen);
         }
         steps

@@ -114,8 +114,8 @@ pub struct Step {
 }
 
 impl Step {
-    /// Converts the step to a request for previewing its effect on grades. Returns `None` if the preview leaves the
-    /// step out, for example because it affects neither grades nor later steps.
+    /// Returns the request that previews this step's effect on grades, or `None` if the step isn't previewed.
+    /// For example, a step needs no preview if no grade or later step depends on it.
     pub fn to_rule_change(&self) -> Option<Request> {
         let mut request = self.write.to_rule_change()?;
         let settings = match &mut request {
