@@ -98,6 +98,17 @@ fn student_who_never_signed_in_can_be_graded() {
 }
 
 #[test]
+fn only_staff_see_who_never_signed_in() {
+    let class = Class::with_nodes(1);
+    class.admin.run(&["account", "create", "kwabena", "--name", "Kwabena Tauschwald"]).ok();
+    class.instructor.run(&["roster", "add", "cs101", "kwabena"]).ok();
+    for (person, expected) in [(&class.instructor, 1), (&class.student, 0)] {
+        let roster = person.with_program("lectern-instructor").text_output(&["roster", "list", "cs101"]);
+        assert_eq!(roster.matches("never signed in").count(), expected, "{roster}");
+    }
+}
+
+#[test]
 fn updating_assignment_prints_settings_but_not_description() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--description", "Write a loop."]);

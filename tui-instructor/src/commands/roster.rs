@@ -205,9 +205,10 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, section: &SectionArg
                 json::enum_name(enrollment.state().as_str_name(), "ENROLLMENT_STATE"),
                 section_of(enrollment),
                 match (enrollment.activated, enrollment.extra_time_percent) {
-                    (false, _) => "never signed in".into(),
-                    (true, 0) => String::new(),
-                    (true, percent) => format!("{percent} % extra time"),
+                    // The server sends `activated` and `created_at_ms` only to staff.
+                    (false, _) if enrollment.created_at_ms != 0 => "never signed in".into(),
+                    (_, 0) => String::new(),
+                    (_, percent) => format!("{percent} % extra time"),
                 },
             ]
         });
