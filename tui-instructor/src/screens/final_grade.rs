@@ -15,7 +15,7 @@ use crate::effects::{Change, Made, Message, Read};
 /// After a conflict, `reload` fetches the student's total again. It must read either a gradebook page or the
 /// end-of-term report.
 pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, reload: Read) -> FormScreen {
-    let computed = total.r#final.map_or_else(|| "nothing yet".into(), |percent| format::percent(Some(percent)));
+    let calculated = total.r#final.map_or_else(|| "nothing yet".into(), |percent| format::percent(Some(percent)));
     let form = Form::new([
         Field::text("percent", "Final (%)")
             .value(&total.r#override.map(percent_number).unwrap_or_default())
@@ -42,7 +42,7 @@ pub fn form(course: &str, student: v1::PersonRef, total: &v1::CourseTotal, reloa
         let total = total_of(&student.user_id, message)?;
         Some(self::form(&course, student.clone(), total, reload.clone()))
     })
-    .note(format!("Computed: {computed}. Fill in one of the first three, or none for the calculated grade."))
+    .note(format!("Calculated: {calculated}. Fill in one of the first three, or none for the calculated grade."))
     .note("The student sees a set grade once the course is completed.")
     .on_success(|made, cx| {
         let Made::SetFinalGrade(response) = made else { return };

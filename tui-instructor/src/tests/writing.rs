@@ -250,7 +250,7 @@ fn final_grade_form_refreshes_calculated_grade() {
             total.r#final = Some(8_750);
         }
     });
-    program.assert_shows("Computed: 87.5 %.");
+    program.assert_shows("Calculated: 87.5 %.");
     program.size = (40, 12);
     program.assert_shows("Others changed this. The form now has");
 }
