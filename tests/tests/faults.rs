@@ -191,34 +191,75 @@ fn retrying_after_lost_reply_creates_one_submission() {
     assert_eq!(class.attempts(&here, "cs101/hw1"), 1);
 }
 
-#[test]
-fn repeating_command_after_lost_reply_creates_no_duplicates() {
+/// Starts a class whose instructor and student reach its only node through a proxy.
+fn class_behind_proxy() -> (Class, Proxy) {
     let mut class = Class::with_nodes(1);
     let direct = class.cluster.address(1);
     let proxy_address = direct.replace(".1:7600", ".9:7600");
     class.cluster.kill(1);
     class.cluster.extra_config = format!("client_advertise = {proxy_address:?}\n");
     class.cluster.start_all();
-    let proxy = Proxy::start(&proxy_address, &direct);
-    let (instructor, student) = (class.instructor.via(&proxy_address), class.student.via(&proxy_address));
-    let repeat = |person: &Person, trigger: &str, args: &[&str]| {
-        proxy.drop_replies_after(trigger);
-        let lost = person.start(&[args, &["--timeout", "3s"]].concat()).finish();
-        assert_eq!(lost.code, 6, "{}: {}", lost.command, lost.stderr);
-        proxy.reset();
-        person.run(args).json()
+    (class.instructor, class.student) = (class.instructor.via(&proxy_address), class.student.via(&proxy_address));
+    (class, Proxy::start(&proxy_address, &direct))
+}
+
+/// Runs a command twice, and returns the second run's output. In the first run, the reply to the request that contains
+/// `trigger` is lost.
+fn repeat_after_lost_reply(proxy: &Proxy, person: &Person, trigger: &str, args: &[&str]) -> serde_json::Value {
+    proxy.drop_replies_after(trigger);
+    let lost = person.start(&[args, &["--timeout", "3s"]].concat()).finish();
+    assert_eq!(lost.code, 6, "{}: {}", lost.command, lost.stderr);
+    proxy.reset();
+    person.run(args).json()
+}
+
+#[test]
+fn repeating_command_after_lost_reply_adds_time_and_attempts_once() {
+    const REASON: &str = "a power cut in the lab";
+    let (class, proxy) = class_behind_proxy();
+    let (instructor, student) = (&class.instructor, &class.student);
+    let repeat = |person: &Person, line: &str| {
+        let args: Vec<_> = line.split(' ').chain(["--reason", REASON]).collect();
+        let output = repeat_after_lost_reply(&proxy, person, REASON, &args);
+        assert!(output["continued_from"].is_string(), "{line}: {output}");
+        output
     };
+    class.assignment("hw1", &["--due", "2099-01-10 12:00"]);
+    instructor.run_line("allowance set cs101 late-days 3").ok();
+    instructor.run_line("late set cs101 --auto-extend 3d").ok();
+    assert_eq!(repeat(instructor, "allowance give cs101 ada 2")["allowances"][0]["extra"], 2);
+    repeat(student, "extend request cs101/hw1 --by 1d");
+    let extended = repeat(instructor, "extend set cs101/hw1 --student ada --by 2d").to_string();
+    assert!(extended.contains("2099-01-13"), "{extended}");
+    repeat(instructor, "submission add cs101/hw1 ada --text mailed");
+    assert_eq!(class.attempts(student, "cs101/hw1"), 1);
+
+    let items = class.file("items.toml", "[[item]]\nkind = \"short_text\"\nprompt = \"Who?\"\naccepted = [\"Ada\"]\n");
+    instructor.run(&["question", "add", "cs101", &items]).ok();
+    let quiz = class.file("quiz.toml", "time_limit = \"30m\"\n[[entry]]\nitem = 1\n");
+    instructor.run(&["quiz", "create", "cs101/exam", &quiz]).ok();
+    student.run_line("quiz start cs101/exam").ok();
+    assert_eq!(repeat(instructor, "quiz add-time cs101/exam 10m --all")["students"][0]["added_seconds"], 600);
+    student.run_line("quiz finish cs101/exam --yes").ok();
+    repeat(instructor, "quiz reopen cs101/exam --student ada --time 5m");
+}
+
+#[test]
+fn repeating_command_after_lost_reply_creates_no_duplicates() {
+    let (class, proxy) = class_behind_proxy();
+    let (instructor, student) = (&class.instructor, &class.student);
+    let repeat = |person: &Person, trigger: &str, args: &[&str]| repeat_after_lost_reply(&proxy, person, trigger, args);
     let post = ["announcement", "post", "cs101", "--title", "Room 2", "--body", "Not in room 1."];
-    let posted = repeat(&instructor, "Not in room 1.", &post);
+    let posted = repeat(instructor, "Not in room 1.", &post);
     assert!(posted["continued_from"].is_string(), "{posted}");
     let announcements = instructor.run(&["announcement", "list", "cs101"]).json();
     assert_eq!(announcements["announcements"].as_array().map(Vec::len), Some(1), "{announcements}");
 
-    repeat(&student, "What is an invariant?", &["ask", "cs101", "What is an invariant?"]);
+    repeat(student, "What is an invariant?", &["ask", "cs101", "What is an invariant?"]);
     let threads = student.run(&["thread", "list", "cs101"]).json();
     assert_eq!(threads["threads"].as_array().map(Vec::len), Some(1), "{threads}");
 
-    let created = repeat(&student, "nightly backup", &["token", "create", "nightly backup"]);
+    let created = repeat(student, "nightly backup", &["token", "create", "nightly backup"]);
     assert_eq!(created["revoked"].as_array().map(Vec::len), Some(1), "{created}");
     let tokens = student.run(&["token", "list"]).json();
     let nightly = tokens["tokens"].as_array().expect("tokens").iter().filter(|it| it["name"] == "nightly backup");

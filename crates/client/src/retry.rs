@@ -4,7 +4,7 @@
 //! arrives. If the file still exists when the same command runs again, the outcome of the first attempt is unknown. The
 //! next step depends on the kind of write:
 //!
-//! - **A write that creates something**, such as an announcement, would create a duplicate if it were sent as a new
+//! - **A write that adds something**, such as an announcement or extra time, would add it twice if it were sent as a new
 //!   request. Instead, the first attempt is resent with its original key, and its response is returned.
 //! - **A write that creates a secret** has no idempotency key. The lost secret is revoked and a new one is created.
 //! - **Any other write** is safe to repeat, so it is sent as a new request. If the first attempt succeeded, the new
@@ -336,17 +336,24 @@ impl Drop for Entry {
     }
 }
 
-/// Returns true if repeating the request would create a duplicate.
+/// Returns true if repeating the request would create a duplicate, or add an amount twice.
 fn duplicates_on_repeat<Q: Call>(request: &Q) -> bool {
     let request: &dyn Any = request;
     let is_new_comment = |it: &v1::SaveCommentRequest| it.comment_id.is_empty();
     let is_new_line_comment = |it: &v1::CommentOnLineRequest| it.comment_id.is_empty();
+    let asks_for_time = |it: &v1::RequestTimeRequest| it.seconds > 0;
     request.is::<v1::CreateAnnouncementRequest>()
         || request.is::<v1::CreateThreadRequest>()
         || request.is::<v1::ReplyThreadRequest>()
         || request.is::<v1::CreateItemsRequest>()
         || request.is::<v1::CreateModuleRequest>()
         || request.is::<v1::RotateReceiptKeyRequest>()
+        || request.is::<v1::SubmitForStudentRequest>()
+        || request.is::<v1::GiveUnitsRequest>()
+        || request.is::<v1::PostponeDatesRequest>()
+        || request.is::<v1::AddQuizTimeRequest>()
+        || request.is::<v1::ReopenQuizAttemptsRequest>()
+        || request.downcast_ref().is_some_and(asks_for_time)
         || request.downcast_ref().is_some_and(is_new_comment)
         || request.downcast_ref().is_some_and(is_new_line_comment)
 }
