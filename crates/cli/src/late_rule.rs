@@ -136,6 +136,20 @@ pub fn describe_for_student(assignment: &v1::Assignment) -> Option<String> {
     describe_cost(rule, mine.late_days_left.map(|left| format!("{} left", units(left, &rule.allowance))))
 }
 
+/// Describes what late work costs under the course's rule. Groups and assignments may have other rules.
+pub fn describe_for_course(policy: &v1::GradingPolicy, late_days_left: Option<u32>) -> Option<String> {
+    let Some(rule) = &policy.late_rule else { return lateness::describe_penalty(policy.late, late_days_left) };
+    let days_left = late_days_left.map(|left| format!("{} left", units(left, LATE_DAYS)));
+    if rule.allowance == LATE_DAYS {
+        return describe_cost(rule, days_left);
+    }
+    let cost = describe_cost(rule, (!rule.allowance.is_empty()).then(|| text::clean(&rule.allowance)));
+    match (cost, days_left) {
+        (Some(cost), Some(left)) => Some(format!("{cost}; {left} for work that allows them")),
+        (cost, left) => cost.or(left),
+    }
+}
+
 /// Returns a notice of how much of an allowance the student spends by starting a retake. Returns `None` if the
 /// assignment isn't a retake, or if the student has already paid for it.
 pub fn retake_notice(assignment: &v1::Assignment) -> Option<String> {
@@ -263,6 +277,19 @@ mod tests {
         let olga = "For your teammate Olga, it costs up to 20 of 100 points.";
         assert_eq!(cost("each"), format!("This uses 1 late day (you have 1). {olga}"));
         assert_eq!(cost("all"), format!("This costs up to 20 of 100 points. {olga}"));
+    }
+
+    #[test]
+    fn course_summary_follows_late_rule() {
+        let summary = |option| {
+            let late_rule = Some(rule(&[("steps", "deduct=5,every=1d"), option]));
+            describe_for_course(&v1::GradingPolicy { late_rule, ..Default::default() }, Some(4)).unwrap()
+        };
+        assert_eq!(summary(("when-empty", "refuse")), "4 late days left, then only with the instructor's consent");
+        assert_eq!(
+            summary(("allowance", "none")),
+            "5 % off for each day begun; 4 late days left for work that allows them"
+        );
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::course_grade::{self, current_grade, final_grade};
 use lectern_cli::{
-    Error, Result, Session, explanation, format, json, lateness, rubric, source, text, transfer, what_if,
+    Error, Result, Session, explanation, format, json, late_rule, rubric, source, text, transfer, what_if,
 };
 use lectern_client::Code;
 use lectern_proto::v1;
@@ -38,7 +38,7 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         "group_totals": last_page.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
         "total": json::total(last_page.total.as_ref()),
         "policy": json::policy(&last_page.policy.clone().unwrap_or_default()), "late_days_left": last_page.late_days_left,
-        "allowances": lectern_cli::late_rule::balances_json(&last_page.allowances),
+        "allowances": late_rule::balances_json(&last_page.allowances),
     });
     session.show(value, || {
         let rows =
@@ -46,9 +46,10 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         let mut lines =
             vec![text::table(&["assignment", "title", "score", "state"], rows, "This course has no assignments yet.")];
         lines.extend(group_lines(&last_page.groups, &last_page.group_totals));
-        let late = last_page.policy.as_ref().and_then(|policy| policy.late);
-        lines.extend(lateness::describe_penalty(late, last_page.late_days_left).map(|cost| format!("Late: {cost}.")));
-        lines.extend(lectern_cli::late_rule::other_balances(&last_page.allowances).map(|left| format!("{left}.")));
+        let policy = last_page.policy.clone().unwrap_or_default();
+        let late_cost = late_rule::describe_for_course(&policy, last_page.late_days_left);
+        lines.extend(late_cost.map(|cost| format!("Late: {cost}.")));
+        lines.extend(late_rule::other_balances(&last_page.allowances).map(|left| format!("{left}.")));
         lines.push(total_line(&last_page.total.clone().unwrap_or_default()));
         lines.join("\n")
     })

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lectern_cli::what_if::{self, Projection};
-use lectern_cli::{course_grade, format, lateness};
+use lectern_cli::{course_grade, format, late_rule};
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
@@ -109,10 +109,10 @@ impl GradesTab {
         }
         let groups = grades.groups.iter().zip(&projection.groups);
         lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
-        if let Some(cost) = lateness::describe_penalty(grades.policy.late, grades.late_days_left) {
+        if let Some(cost) = late_rule::describe_for_course(&grades.policy, grades.late_days_left) {
             lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
         }
-        if let Some(left) = lectern_cli::late_rule::other_balances(&grades.allowances) {
+        if let Some(left) = late_rule::other_balances(&grades.allowances) {
             lines.extend(text::wrapped(&left, width, theme.dim));
         }
         lines.extend(ctx.facts(total_facts(&projection.total, !self.what_if_scores.is_empty(), ctx), width));
