@@ -6,7 +6,7 @@
 use std::io::IsTerminal as _;
 
 use lectern_cli::args::ScopeArg;
-use lectern_cli::{Result, Session, input, output, text};
+use lectern_cli::{Error, Result, Session, input, output, text};
 use lectern_client::Call;
 use lectern_proto::v1::{self, rule_change::Request};
 use serde_json::json;
@@ -38,10 +38,10 @@ pub async fn apply_all<Q: Call + RuleWrite>(
     let mut responses = Vec::new();
     for mut request in requests {
         request.set_lower(plan.lower);
-        responses.push(session.call(request).await?);
+        responses.push(session.call(request).await.map_err(|error| advise_on_scaling(error, &plan))?);
     }
     if let Some(scaling) = plan.scaling.clone() {
-        session.call(scaling).await?;
+        session.call(scaling).await.map_err(|error| advise_on_scaling(error, &plan))?;
     }
     if !session.is_json() {
         for note in notes(&writes, &plan) {
@@ -49,6 +49,16 @@ pub async fn apply_all<Q: Call + RuleWrite>(
         }
     }
     Ok(Some(responses))
+}
+
+/// Tells the user how to finish an interrupted change of points. Repeating the command isn't enough: once the points
+/// have changed, it finds nothing to scale.
+fn advise_on_scaling(error: Error, plan: &Plan) -> Error {
+    let Some(v1::ChangeGradesRequest { course, assignment, .. }) = &plan.scaling else { return error };
+    error.with_advice(format!(
+        "repeat it, then check the scores. If they were not scaled, run \
+         `grade curve {course}/{assignment} --scale-from OLD_POINTS --reason TEXT`"
+    ))
 }
 
 /// Previews how an import affects grades, and asks for confirmation if needed. Records in `request` whether grades may
@@ -212,4 +222,21 @@ pub async fn recalculate(
         0 => format!("Recalculated: {}.", impact.summary()),
         _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn interrupted_change_of_points_says_how_to_scale_scores() {
+        let advice = |scaling| {
+            let lost = Error::OutcomeUnknown { key: Some("key".into()), message: String::new(), advice: None };
+            advise_on_scaling(lost, &Plan { scaling, ..Plan::default() }).advice()
+        };
+        let scaling =
+            v1::ChangeGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+        assert!(advice(Some(scaling)).contains("grade curve cs101/hw1 --scale-from"));
+        assert!(!advice(None).contains("grade curve"));
+    }
 }
