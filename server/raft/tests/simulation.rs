@@ -33,6 +33,14 @@ fn cluster_stays_safe_and_recovers_from_faults() {
     }
 }
 
+/// These seeds draw a shared clock fault before the first command, when no cluster could detect it.
+#[test]
+fn shared_clock_fault_is_not_injected_before_first_timestamp() {
+    for seed in [1_798_395_475, 1_798_401_547] {
+        assert_eq!(run_seed(seed, &Options::default()).err(), None);
+    }
+}
+
 #[test]
 fn simulation_is_deterministic() {
     let options = Options { ticks: 600, ..Options::default() };

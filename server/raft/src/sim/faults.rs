@@ -353,7 +353,10 @@ impl<M: Machine> World<M> {
             return Ok(());
         }
         self.checks.counters.clock_faults += 1;
-        if !self.has_too_few_clocks() && self.rng.chance(300) {
+        // A new cluster takes its first timestamp from the majority of its clocks. Until then, it has no earlier time
+        // that could reveal a shared error.
+        let has_cluster_time = self.nodes.values().any(|node| node.state.machine.now_ms() > 0);
+        if !self.has_too_few_clocks() && self.rng.chance(300) && has_cluster_time {
             return self.inject_shared_clock_fault(node);
         }
         let (length, error_ms) = (200 + self.rng.below(2_500), self.draw_clock_fault());
