@@ -31,13 +31,14 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     let (grades, last_page) = fetch_all(course, session).await?;
+    let policy = last_page.policy.clone().unwrap_or_default();
     let value = json!({
         "grades": grades.iter().map(json::my_grade).collect::<Vec<_>>(),
         "current_score": text::points(last_page.current_score), "current_possible": text::points(last_page.current_possible),
         "groups": last_page.groups.iter().map(json::group).collect::<Vec<_>>(),
         "group_totals": last_page.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
         "total": json::total(last_page.total.as_ref()),
-        "policy": json::policy(&last_page.policy.clone().unwrap_or_default()), "late_days_left": last_page.late_days_left,
+        "policy": json::policy(&policy), "late_days_left": last_page.late_days_left,
         "allowances": late_rule::balances_json(&last_page.allowances),
     });
     session.show(value, || {
@@ -46,7 +47,6 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         let mut lines =
             vec![text::table(&["assignment", "title", "score", "state"], rows, "This course has no assignments yet.")];
         lines.extend(group_lines(&last_page.groups, &last_page.group_totals));
-        let policy = last_page.policy.clone().unwrap_or_default();
         let late_cost = late_rule::describe_for_course(&policy, last_page.late_days_left);
         lines.extend(late_cost.map(|cost| format!("Late: {cost}.")));
         lines.extend(late_rule::other_balances(&last_page.allowances).map(|left| format!("{left}.")));
