@@ -72,6 +72,7 @@ fn ask(student: &mut Terminal, screenshots: &mut Screenshots) {
     student.wait_for("o opens its page");
     // The answer doesn't fit on the screen, so scroll to the top.
     student.keys("g");
+    student.wait_for("This thread is");
     student.wait_for("a full explanation");
     screenshots.capture("The answer, with its page", student);
     student.keys("o");

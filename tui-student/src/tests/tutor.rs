@@ -136,12 +136,54 @@ fn citation_key_opens_cited_page() {
     harness.assert_shows("Notes");
 }
 
+/// Returns a question, and a quoted answer that is longer than the screen.
+fn long_quotation() -> Vec<v1::ThreadMessage> {
+    let answer = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..Default::default() };
+    let body = format!("The best passage.{}", "\n\nAnother one.".repeat(40));
+    vec![message(1, "When?", None), message(2, &body, Some(answer))]
+}
+
+/// Streams more than a screen of text, ending in `last_line`.
+fn stream_page(harness: &mut Harness<Student>, asking: &Issued<Student>, last_line: &str) {
+    let piece = v1::AnswerPiece { text: format!("{}{last_line}\n\n", "A line.\n\n".repeat(40)), unverified: false };
+    harness.finish(asking, vec![tutor_event(v1::ask_event::Event::Piece(piece))]);
+}
+
 #[test]
 fn long_quotation_is_shown_from_its_start() {
     let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), None, Role::Student));
-    let answer = v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..Default::default() };
-    let body = format!("The best passage.{}", "\n\nAnother one.".repeat(40));
-    load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None), message(2, &body, Some(answer))]);
+    load(&mut harness, v1::AskedOf::Tutor, long_quotation());
+    harness.assert_shows("The best passage.");
+}
+
+#[test]
+fn view_follows_answer_only_while_scrolled_to_bottom() {
+    let (mut harness, asking) = ask_tutor();
+    stream_page(&mut harness, &asking, "First.");
+    harness.assert_shows("First.");
+
+    harness.keys("g");
+    stream_page(&mut harness, &asking, "Second.");
+    harness.assert_shows("This thread is");
+
+    harness.keys("G");
+    stream_page(&mut harness, &asking, "Third.");
+    harness.assert_shows("Third.");
+
+    harness.keys("g");
+    harness.finish(&asking, vec![tutor_event(v1::ask_event::Event::Done(v1::AnswerDone::default()))]);
+    load(&mut harness, v1::AskedOf::Tutor, long_quotation());
+    harness.assert_shows("This thread is");
+}
+
+/// The saved answer can arrive before the tutor's stream ends.
+#[test]
+fn late_end_of_stream_does_not_scroll() {
+    let (mut harness, asking) = ask_tutor();
+    harness.keys("ctrl-r");
+    load(&mut harness, v1::AskedOf::Tutor, long_quotation());
+    harness.assert_shows("The best passage.");
+    harness.finish(&asking, vec![tutor_event(v1::ask_event::Event::Done(v1::AnswerDone::default()))]);
     harness.assert_shows("The best passage.");
 }
 

@@ -61,6 +61,11 @@ impl Scroll {
         self.first.get().min(self.max_first.get())
     }
 
+    /// Returns true if the last line is visible.
+    pub fn is_at_end(&self) -> bool {
+        self.first.get() >= self.max_first.get()
+    }
+
     /// Makes `first` the first visible line. Takes `&self` so that it can be called while drawing.
     pub fn scroll_to(&self, first: usize) {
         self.first.set(first);
@@ -72,7 +77,7 @@ impl Scroll {
         self.first.set(self.first().max(lines.end.saturating_sub(height)).min(lines.start));
     }
 
-    /// Scrolls to the bottom. The exact position is calculated when drawing.
+    /// Scrolls to the bottom, and stays there as lines are added.
     pub fn to_end(&mut self) {
         self.first.set(usize::MAX);
     }

@@ -82,7 +82,7 @@ pub struct ThreadScreen<P> {
     conversation: LiveQuery<Conversation>,
     scroll: Scroll,
     /// Set when the tutor answers by quoting passages. The next frame then scrolls to the start of that answer, because
-    /// the best passage comes first.
+    /// the best passage comes first. Not set if the user has scrolled up.
     scrolls_to_answer: Cell<bool>,
     reply_editor: Editor,
     writing: bool,
@@ -540,7 +540,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
                 if self.conversation.finish(request, result) {
                     let newest = self.conversation.value().and_then(|loaded| loaded.messages.get(known..)?.last());
                     if newest.and_then(|it| it.tutor.as_ref()).is_some_and(|it| it.end() == v1::TutorEnd::Quoted) {
-                        self.scrolls_to_answer.set(true);
+                        self.scrolls_to_answer.set(self.scroll.is_at_end());
                     }
                     // If the question has no answers yet, show it from the beginning, however long it is.
                     if is_first_load && self.conversation.value().is_some_and(|loaded| loaded.messages.len() == 1) {
@@ -570,7 +570,10 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
                 if self.tutor.apply(request, update) {
                     self.load(cx);
                 }
-                self.scroll.to_end();
+                // Follow the answer as it grows, unless the user is reading further up.
+                if self.scroll.is_at_end() {
+                    self.scroll.to_end();
+                }
             }
             _ => {}
         }
