@@ -14,6 +14,8 @@ pub struct Method {
     pub rules: Rules,
     /// True if the server's implementation of this method is written by hand.
     pub custom: bool,
+    /// True if repeating the write with a new idempotency key can add something twice.
+    pub additive: bool,
 }
 
 /// A type of Raft command, declared as a field of the `Command.body` oneof.
@@ -82,6 +84,9 @@ impl Contract {
         let Some(kind) = method.kind.as_deref() else {
             return Err("no kind; add `option (method) = { kind: ... };` (see options.proto)".into());
         };
+        if method.additive && kind != "KEYED" {
+            return Err("an additive write needs an idempotency key; use `kind: KEYED`".into());
+        }
         match (kind, self.command_of(method)) {
             ("KEYED" | "REPEATABLE", Some(_)) => Ok(()),
             (_, Some(_)) => Err(format!("the request of a {kind} method must not be stored in the log")),
@@ -177,6 +182,7 @@ mod tests {
                 kind: Some("KEYED".into()),
                 rules: at_level(10),
                 custom: false,
+                additive: false,
             }],
             commands: vec![
                 Command { number: 10, name: "advance".into(), message: "Advance".into(), rules: at_level(9) },
@@ -201,6 +207,15 @@ mod tests {
     #[test]
     fn rejects_method_without_kind() {
         assert_error(|it| it.methods[0].kind = None, "rpc PinPost: no kind");
+    }
+
+    #[test]
+    fn rejects_additive_write_without_idempotency_key() {
+        let change = |it: &mut Contract| {
+            it.methods[0].additive = true;
+            it.methods[0].kind = Some("REPEATABLE".into());
+        };
+        assert_error(change, "use `kind: KEYED`");
     }
 
     #[test]

@@ -26,6 +26,7 @@ fn read_method(method: &MethodDescriptor) -> Method {
         kind: kind(&option),
         rules: rules(&option),
         custom: flag(&option, "custom"),
+        additive: flag(&option, "additive"),
     }
 }
 

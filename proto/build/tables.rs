@@ -48,9 +48,13 @@ fn unary_methods(contract: &Contract) -> String {
     let mut rows = String::new();
     for method in &contract.methods {
         let kind = camel(&method.kind.as_deref().unwrap_or_default().to_lowercase());
-        let _ = writeln!(rows, "{}, {}, {kind};", method.service, signature(method));
+        let _ = writeln!(rows, "{}, {}, {kind}, {};", method.service, signature(method), method.additive);
     }
-    table("unary_methods", "`Service, Method, Request, Response, Kind;` for each unary method", &arm("", &rows))
+    table(
+        "unary_methods",
+        "`Service, Method, Request, Response, Kind, additive;` for each unary method",
+        &arm("", &rows),
+    )
 }
 
 fn keyed_writes(contract: &Contract) -> String {

@@ -114,7 +114,8 @@ impl RetryJournal {
         request: Q,
     ) -> Result<WriteOutcome<Q::Response>, ClientError> {
         let mut entry = self.entry(Q::PATH, command_id);
-        if duplicates_on_repeat(&request)
+        if Q::IS_ADDITIVE
+            && !only_replaces(&request)
             && let Some(outcome) = entry.resume_earlier::<Q>(client).await?
         {
             return Ok(outcome);
@@ -336,26 +337,11 @@ impl Drop for Entry {
     }
 }
 
-/// Returns true if repeating the request would create a duplicate, or add an amount twice.
-fn duplicates_on_repeat<Q: Call>(request: &Q) -> bool {
-    let request: &dyn Any = request;
-    let is_new_comment = |it: &v1::SaveCommentRequest| it.comment_id.is_empty();
-    let is_new_line_comment = |it: &v1::CommentOnLineRequest| it.comment_id.is_empty();
-    let asks_for_time = |it: &v1::RequestTimeRequest| it.seconds > 0;
-    request.is::<v1::CreateAnnouncementRequest>()
-        || request.is::<v1::CreateThreadRequest>()
-        || request.is::<v1::ReplyThreadRequest>()
-        || request.is::<v1::CreateItemsRequest>()
-        || request.is::<v1::CreateModuleRequest>()
-        || request.is::<v1::RotateReceiptKeyRequest>()
-        || request.is::<v1::SubmitForStudentRequest>()
-        || request.is::<v1::GiveUnitsRequest>()
-        || request.is::<v1::PostponeDatesRequest>()
-        || request.is::<v1::AddQuizTimeRequest>()
-        || request.is::<v1::ReopenQuizAttemptsRequest>()
-        || request.downcast_ref().is_some_and(asks_for_time)
-        || request.downcast_ref().is_some_and(is_new_comment)
-        || request.downcast_ref().is_some_and(is_new_line_comment)
+/// Returns true if this request to an additive method adds nothing, because it edits a comment or withdraws a request.
+fn only_replaces(request: &dyn Any) -> bool {
+    request.downcast_ref::<v1::SaveCommentRequest>().is_some_and(|it| !it.comment_id.is_empty())
+        || request.downcast_ref::<v1::CommentOnLineRequest>().is_some_and(|it| !it.comment_id.is_empty())
+        || request.downcast_ref::<v1::RequestTimeRequest>().is_some_and(|it| it.seconds == 0)
 }
 
 /// Deletes journal files that are too old to be resumed.

@@ -27,15 +27,18 @@ pub trait Call: prost::Message + Default + Clone + 'static {
     const PATH: &'static str;
     /// How the call may be retried.
     const KIND: Kind;
+    /// True if repeating the call with a new idempotency key can add something twice.
+    const IS_ADDITIVE: bool;
 }
 
 macro_rules! methods {
-    ($($service:ident, $method:ident, $request:ident, $response:ident, $kind:ident;)*) => {
+    ($($service:ident, $method:ident, $request:ident, $response:ident, $kind:ident, $additive:literal;)*) => {
         $(impl Call for v1::$request {
             type Response = v1::$response;
             const PATH: &'static str =
                 concat!("/lectern.v1.", stringify!($service), "/", stringify!($method));
             const KIND: Kind = Kind::$kind;
+            const IS_ADDITIVE: bool = $additive;
         })*
 
         /// The path and kind of every unary method.

@@ -233,7 +233,7 @@ impl Scene {
 }
 
 macro_rules! kinds {
-    ($($service:ident, $method:ident, $request:ident, $response:ident, $kind:ident;)*) => {
+    ($($service:ident, $method:ident, $request:ident, $response:ident, $kind:ident, $additive:literal;)*) => {
         /// The name and kind of every unary method.
         const KINDS: &[(&str, &str)] = &[$((stringify!($method), stringify!($kind))),*];
     };
