@@ -263,6 +263,9 @@ async fn issue_codes(
 fn show(enrollment: &v1::Enrollment, session: &Session) -> Result<()> {
     session.show(json::enrollment(enrollment), || {
         let person = enrollment.person.clone().unwrap_or_default();
+        if enrollment.state() == v1::EnrollmentState::Deleted {
+            return format!("{} is no longer in the course.", text::clean(&person.name));
+        }
         let role = match enrollment.r#type() {
             v1::EnrollmentType::Student => "a student",
             v1::EnrollmentType::Ta => "a teaching assistant",

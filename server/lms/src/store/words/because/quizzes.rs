@@ -6,7 +6,8 @@ refusals! {
     not_a_quiz(assignment) WrongType: "`{assignment}` is not a quiz: students submit work for it";
     no_quiz_attempt_of_yours() NotFound: "you have no such attempt";
     quiz_is_empty(slug) WrongState: "`{slug}` has no questions yet", "ask your instructor";
-    wrong_access_code(slug) WrongAccessCode: "this is not the access code of `{slug}`", "ask your instructor";
+    wrong_access_code(slug) WrongAccessCode: "the access code for `{slug}` is missing or wrong",
+        "ask your instructor";
     no_question_in_attempt(attempt, number) NotFound: "attempt {attempt} has no question {number}";
     no_quiz_attempt(assignment) NotFound: "there is no such attempt at `{assignment}`", "begin one first";
     no_attempt_to_answer(attempt, assignment) NotFound: "you have no attempt {attempt} at `{assignment}`";
