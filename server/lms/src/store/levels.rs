@@ -118,7 +118,7 @@ pub const PREPARATION: u32 = 10;
 /// From this level, tests can read a submission's metadata, and a check can take 40 minutes.
 pub const CHECK_CONTRACTS: u32 = 10;
 /// The highest level that this release supports.
-pub const NEWEST: u32 = 10;
+pub const NEWEST: u32 = 11;
 
 const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a feature level above levels::NEWEST");
 
