@@ -81,7 +81,7 @@ install_test_tools() {
   unpack_promtool || say 'note: promtool could not be installed'
   unpack_registry || say 'note: docker-registry could not be installed'
 
-  # For the Python client in docs/api.md.
+  # For the Python client in docs/reference/api.md.
   export LECTERN_TEST_PYTHON_PACKAGES=$TOOLS/python
   PYTHONPATH=$LECTERN_TEST_PYTHON_PACKAGES python3 -c 'import grpc, google.protobuf' 2>/dev/null ||
     pip_install "$LECTERN_TEST_PYTHON_PACKAGES" grpcio protobuf ||

@@ -1,4 +1,4 @@
-//! Generates the method reference in `docs/api-methods.md` from the comments in the `.proto` files.
+//! Generates the method reference in `docs/reference/api-methods.md` from the comments in the `.proto` files.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -15,13 +15,16 @@ const METHOD: i32 = 2;
 
 #[test]
 fn method_reference_is_up_to_date() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/api-methods.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference/api-methods.md");
     let expected = render_reference();
     if env::var_os("LECTERN_WRITE_GUIDES").is_some() {
         fs::write(&path, &expected).expect("the page can be written");
     }
     let written = fs::read_to_string(&path).unwrap_or_default();
-    assert!(written == expected, "docs/api-methods.md is out of date; LECTERN_WRITE_GUIDES=1 cargo test writes it");
+    assert!(
+        written == expected,
+        "docs/reference/api-methods.md is out of date; LECTERN_WRITE_GUIDES=1 cargo test writes it"
+    );
 }
 
 fn render_reference() -> String {
@@ -32,7 +35,7 @@ fn render_reference() -> String {
     );
     for file in set.file.iter().filter(|file| file.package() == "lectern.v1") {
         for (index, service) in (0..).zip(&file.service) {
-            let _ = write!(page, "\n## {}\n\n[{}](../proto/{})", service.name(), file.name(), file.name());
+            let _ = write!(page, "\n## {}\n\n[{}](../../proto/{})", service.name(), file.name(), file.name());
             let about = comment(file, &[SERVICE, index]);
             let _ = writeln!(page, "{}{about}", if about.is_empty() { "" } else { ": " });
             let (mut table, mut plain) = (String::new(), Vec::new());

@@ -16,7 +16,8 @@ pub const MIN_BUBBLEWRAP_VERSION: (u32, u32) = (0, 8);
 const HELPERS: [&str; 4] = ["unshare", "setpriv", "prlimit", "mount"];
 const BUBBLEWRAP_ADVICE: &str = "Run `apt-get install bubblewrap`, or name a newer one in LECTERN_BWRAP";
 const NAMESPACES_ADVICE: &str = "on Ubuntu 24.04 and later, allow lectern-runner to use user namespaces with an \
-                                AppArmor profile (see docs/runner.md); in a container, run the runner on its host";
+                                AppArmor profile (see docs/operating/runners.md); in a container, run the runner on \
+                                its host";
 
 /// A machine that is known to have the programs needed for sandboxing.
 #[derive(Clone, Debug)]

@@ -128,7 +128,9 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     } else {
         output::show(false, json!({}), || display::format_check(&display::to_staff(&outcome), true));
         if !bundle.is_protected {
-            output::note("note: students' code can read these tests and write the result (see docs/runner.md)");
+            output::note(
+                "note: students' code can read these tests and write the result (see docs/teaching/automatic-tests.md)",
+            );
         }
     }
     if let Some(disagreement) = disagreement {

@@ -147,7 +147,7 @@ pub(crate) mod tests {
 
     /// Returns the text of all pages in `docs/`, concatenated.
     pub(crate) fn manual() -> String {
-        let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).unwrap();
+        let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference")).unwrap();
         let pages = pages.map(|page| page.unwrap().path()).filter(|page| page.extension().is_some_and(|it| it == "md"));
         pages.map(|page| fs::read_to_string(page).unwrap()).collect()
     }

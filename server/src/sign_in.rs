@@ -52,7 +52,8 @@ impl SignIn {
 impl Check {
     fn run(&self) -> Result<(), CliError> {
         let settings = Config::load(&self.config)?.sign_in;
-        let missing = |table| format!("{} has no [sign_in.{table}]; docs/sign-in.md shows one", self.config.display());
+        let missing =
+            |table| format!("{} has no [sign_in.{table}]; docs/operating/sign-in.md shows one", self.config.display());
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         match &self.username {
             Some(typed) => runtime.block_on(check_directory(settings.ldap.ok_or_else(|| missing("ldap"))?, typed)),

@@ -31,7 +31,22 @@ fn is_valid_link(page: &Path, link: &str) -> bool {
 #[test]
 fn docs_have_no_broken_links() {
     let mut broken = Vec::new();
-    for page in ["", "docs", "docs/decisions", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in) {
+    for page in [
+        "",
+        "docs",
+        "docs/start",
+        "docs/students",
+        "docs/teaching",
+        "docs/operating",
+        "docs/reference",
+        "docs/project",
+        "docs/decisions",
+        "tutor",
+        "server/raft/tests",
+    ]
+    .into_iter()
+    .flat_map(pages_in)
+    {
         let text = fs::read_to_string(&page).expect("pages are text");
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         let dead = links.filter(|link| !is_valid_link(&page, link));
@@ -43,8 +58,8 @@ fn docs_have_no_broken_links() {
 #[test]
 fn detects_missing_file_or_heading() {
     let readme = root().join("README.md");
-    assert!(is_valid_link(&readme, "#limits") && is_valid_link(&readme, "docs/install.md#from-source"));
-    assert!(!is_valid_link(&readme, "docs/install.md#limits") && !is_valid_link(&readme, "docs/nothing.md"));
+    assert!(is_valid_link(&readme, "#limits") && is_valid_link(&readme, "docs/start/install.md#from-source"));
+    assert!(!is_valid_link(&readme, "docs/start/install.md#limits") && !is_valid_link(&readme, "docs/nothing.md"));
 }
 
 #[test]

@@ -1,11 +1,15 @@
-//! Runs the example commands in `docs/grading.md` exactly as written, and checks the resulting grades.
+//! Runs the example commands in the grading guides exactly as written, and checks the resulting grades.
 
 use lectern_tests::Class;
 use serde_json::{Value, json};
 
-const PAGE: &str = include_str!("../../docs/grading.md");
+const PAGE: &str = concat!(
+    include_str!("../../docs/teaching/course-grades.md"),
+    "\n#",
+    include_str!("../../docs/teaching/late-work.md")
+);
 
-/// Returns the example commands under `heading` in `docs/grading.md`, each split into arguments.
+/// Returns the example commands under `heading` in the grading guides, each split into arguments.
 fn commands(heading: &str) -> Vec<Vec<String>> {
     let section = PAGE.split_once(&format!("# {heading}\n")).expect("the page has the heading").1;
     let section = section.split("\n##").next().unwrap();
@@ -20,20 +24,20 @@ fn commands(heading: &str) -> Vec<Vec<String>> {
     lines.map(split).collect()
 }
 
-/// Runs the example commands under `heading` in `docs/grading.md`, and returns the output of the last one.
+/// Runs the example commands under `heading` in the grading guides, and returns the output of the last one.
 fn run(class: &Class, heading: &str) -> Value {
     let run =
         |command: &Vec<String>| class.instructor.run(&command.iter().map(String::as_str).collect::<Vec<_>>()).json();
     commands(heading).iter().map(run).collect::<Vec<_>>().pop().expect("the section has a command")
 }
 
-/// Creates the example course of `docs/grading.md`, with posted grades for Ada.
+/// Creates the example course of the grading guides, with posted grades for Ada.
 fn course() -> Class {
     let class = Class::with_nodes(1);
     class.instructor.run(&["group", "create", "cs101/exams", "--name", "Exams", "--weight", "60"]).ok();
     class.instructor.run(&["group", "create", "cs101/redo", "--name", "Second tries"]).ok();
     class.assignment("hw1", &["--points", "10"]);
-    run(&class, "Grading rules");
+    run(&class, "Course grades");
     let homework = ["hw2", "hw3", "hw4"].map(|slug| (slug, "10", "homework"));
     let others = [("redo2", "10", "redo"), ("midterm", "100", "exams"), ("final", "100", "exams")];
     for (slug, points, group) in homework.into_iter().chain(others) {

@@ -20,7 +20,8 @@ use tokio_rustls::rustls::pki_types::ServerName;
 
 /// Returns the names of the node metrics listed in `docs/`.
 fn documented_metrics() -> BTreeSet<String> {
-    let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("the docs folder is readable");
+    let pages =
+        fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference")).expect("the docs folder is readable");
     let pages = pages.map(|page| page.expect("a page").path()).filter(|page| page.is_file());
     let manual: String = pages.map(|page| fs::read_to_string(page).expect("text")).collect();
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());

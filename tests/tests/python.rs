@@ -1,4 +1,4 @@
-//! Tests the Python client in docs/api.md: compiles the `.proto` files with protoc and runs the example.
+//! Tests the Python client in docs/reference/api.md: compiles the `.proto` files with protoc and runs the example.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +10,7 @@ use lectern_tests::{Class, Cluster, RunResult};
 fn python_example_lists_courses() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let guide = fs::read_to_string(root.join("docs/api.md")).expect("docs/api.md is readable");
+    let guide = fs::read_to_string(root.join("docs/reference/api.md")).expect("docs/reference/api.md is readable");
     let program = guide
         .split("```python\n")
         .nth(1)

@@ -106,11 +106,11 @@ fn check(cluster: &Cluster, kind: Kind) -> Result<()> {
     if cluster.feature_level < MIN_FEATURE_LEVEL {
         let message =
             format!("the cluster is at feature level {}, and `add` needs {MIN_FEATURE_LEVEL}", cluster.feature_level);
-        return refuse(message, "upgrade all nodes, or see \"Setting up by hand\" in server.md");
+        return refuse(message, "upgrade all nodes, or see docs/operating/setup-by-hand.md");
     }
     if kind != Kind::Runner && !leader.maintenance.is_some_and(|maintenance| maintenance.has_ca_key) {
         let message = format!("node {}, the leader, has no CA key, so it can't give out certificates", leader.node_id);
-        return refuse(message, "see \"Certificates\" in operator.md, or \"Setting up by hand\" in server.md");
+        return refuse(message, "see docs/operating/certificates.md, or docs/operating/setup-by-hand.md");
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 //!
 //! Start with [`Course`], which holds a course's contents and rules.
 //!
-//! * [`folder`] reads and writes a course as a folder. docs/course-folder.md describes the format.
+//! * [`folder`] reads and writes a course as a folder. docs/reference/course-folder.md describes the format.
 //! * [`Writer`] and [`Archive`] write and read that folder as a zip file, with a manifest of digests.
 //! * [`Parts`] is a course as a flat list, which [`merge`] compares with another course and with their [`Base`].
 //! * [`Shift`] moves a course's dates to a new term.

@@ -107,7 +107,7 @@ impl Bundle {
         if !self.is_protected {
             warnings.push(
                 "Students' programs can read these tests and write their result. To prevent that, start them with \
-                 `lectern-check student` (see docs/runner.md).",
+                 `lectern-check student` (see docs/teaching/automatic-tests.md).",
             );
         }
         if self.has_setup && !settings.setup_approved {

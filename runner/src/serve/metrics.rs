@@ -1,4 +1,4 @@
-//! The runner's Prometheus metrics, served at `metrics_listen`. They are documented in docs/runner.md.
+//! The runner's Prometheus metrics, served at `metrics_listen`. They are documented in docs/operating/runners.md.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -74,7 +74,7 @@ mod tests {
 
     #[test]
     fn manual_documents_all_metrics() {
-        let manual = include_str!("../../../docs/runner.md");
+        let manual = include_str!("../../../docs/operating/runners.md");
         for metric in METRICS.iter().filter(|metric| metric.name.starts_with("lectern_runner_")) {
             assert!(manual.contains(metric.name), "{}", metric.name);
         }

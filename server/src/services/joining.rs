@@ -92,7 +92,7 @@ impl Api {
             None => "its server.toml names no `ca_dir`".into(),
         };
         Err(refused(format!(
-            "node {}, the leader, cannot sign certificates: {problem}; see \"Certificates\" in operator.md",
+            "node {}, the leader, cannot sign certificates: {problem}; see docs/operating/certificates.md",
             self.node.node_id()
         )))
     }

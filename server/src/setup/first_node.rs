@@ -118,7 +118,7 @@ impl Setup {
         let has_run = data_dir.join(lectern_rpc::proof::OPERATOR_KEY_FILE).exists();
         if has_run || !Genesis::load(&data_dir.join("genesis.json")).is_ok_and(|genesis| genesis.members.len() == 1) {
             return Err(format!(
-                "{} holds node {} of cluster {}, but not the cluster's CA; see \"Certificates\" in operator.md",
+                "{} holds node {} of cluster {}, but not the cluster's CA; see docs/operating/certificates.md",
                 data_dir.display(),
                 identity.node,
                 identity.cluster_id

@@ -138,7 +138,7 @@ impl<'a> Machine<'a> {
         {
             return Err(format!(
                 "{path} was not written by this command, so nothing was changed; to keep that node, see \
-                 \"Certificates\" in operator.md; otherwise, delete the file"
+                 docs/operating/certificates.md; otherwise, delete the file"
             )
             .into());
         }

@@ -1,7 +1,7 @@
 //! Benchmarks Lectern against etcd. The two systems take turns running the same workload, so the ratios between their
 //! results stay valid on a noisy machine.
 //!
-//! Run the benchmark with `scripts/bench`. See docs/performance.md for the method. With `--json`, the last line of
+//! Run it with `scripts/bench`. The method is in docs/project/performance.md. With `--json`, the last line of
 //! output is:
 //! `{"ratios":{NAME:{"ours":…,"etcd":…,"ratio":…,"range":…,"target":…,"met":…,"unit":…}}}`.
 //!

@@ -207,6 +207,6 @@ mod tests {
     fn help_example_parses_and_matches_guide() {
         let example = include_str!("examples/items.toml");
         assert_eq!(lectern_items::read_items(example).map(|items| items.len()), Ok(4));
-        assert!(include_str!("../../../docs/instructor.md").contains(example));
+        assert!(include_str!("../../../docs/teaching/quizzes.md").contains(example));
     }
 }

@@ -130,6 +130,6 @@ mod tests {
     fn help_example_parses_and_matches_guide() {
         let example = include_str!("examples/quiz.toml");
         assert_eq!(lectern_items::read_quiz(example).map(|quiz| quiz.entries.len()), Ok(2));
-        assert!(include_str!("../../../docs/instructor.md").contains(example));
+        assert!(include_str!("../../../docs/teaching/quizzes.md").contains(example));
     }
 }

@@ -253,7 +253,7 @@ async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
     let found = get(target, session).await?;
     session.show(to_json(target, &found), || match &found.checker {
         Some(checker) if found.runners == 0 && found.paused_runners.is_empty() => format!(
-            "{target}\n{}\nSubmissions wait until an administrator connects a runner (see docs/runner.md).",
+            "{target}\n{}\nSubmissions wait until an administrator connects a runner (see docs/operating/runners.md).",
             describe(checker, &found).join("\n")
         ),
         Some(checker) => format!("{target}\n{}", describe(checker, &found).join("\n")),

@@ -177,11 +177,11 @@ fn certificates(facts: &Facts, report: &mut Report) -> String {
         );
         if has_any_key && !status.has_ca_key {
             let message = format!("Node {node} lacks the CA's key. No node or tutor can join while it leads.");
-            report.add(Level::Warning, message, "See \"Certificates\" in operator.md.");
+            report.add(Level::Warning, message, "See docs/operating/certificates.md.");
         }
     }
     if let Some(expires_at_ms) = facts.maintenance().filter_map(|(_, it)| it.ca_expires_at_ms).min() {
-        let remedy = "Replace it: see \"Setting up by hand\" in server.md.";
+        let remedy = "Replace it: see docs/operating/setup-by-hand.md.";
         report.expiry("The certificate authority", expires_at_ms - facts.now_ms, CA_WARNING_MS, remedy);
     }
     match facts.maintenance().filter_map(|(_, it)| it.certificate_expires_at_ms).min() {
@@ -372,7 +372,7 @@ mod tests {
             (|it| it.cluster.time.as_mut().unwrap().ahead_ms = HOUR_MS, "clocks", Problem, "correct-time"),
             (|it| maintenance(it).certificate_expires_at_ms = Some(NOW + DAY_MS), "certificates", Warning, "renew"),
             (|it| maintenance(it).ca_expires_at_ms = Some(NOW), "certificates", Problem, "Replace"),
-            (|it| maintenance(it).has_ca_key = false, "certificates", Warning, "operator.md"),
+            (|it| maintenance(it).has_ca_key = false, "certificates", Warning, "certificates.md"),
             (|it| node(it).disk_free_bytes = 5 << 30, "disks", Warning, "Free"),
             (|it| node(it).disk_free_bytes = 5 << 20, "disks", Problem, "Free"),
             (|it| maintenance(it).last_backup_at_ms = None, "backups", Problem, "--backup-to"),

@@ -116,8 +116,8 @@ mod tests {
         ] {
             assert!(metric_names_in(text).is_subset(&known), "{:?}", metric_names_in(text));
         }
-        let pages =
-            std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("the docs folder is readable");
+        let pages = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference"))
+            .expect("the docs folder is readable");
         let pages = pages.map(|page| page.expect("a page").path()).filter(|page| page.is_file());
         let manual: String = pages.map(|page| std::fs::read_to_string(page).expect("text")).collect();
         assert_eq!(metric_names_in(&manual), known);

@@ -1,4 +1,4 @@
-//! Reads and writes a course as a folder of text files. docs/course-folder.md describes the format.
+//! Reads and writes a course as a folder of text files. docs/reference/course-folder.md describes the format.
 //!
 //! ```text
 //! files ─► document.rs ─► schema.rs ─► read.rs ─► Parts ─► Course

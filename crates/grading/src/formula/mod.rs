@@ -1,4 +1,5 @@
-//! The formula language of calculated columns, result tables and prerequisites. `docs/grading.md` describes it.
+//! The formula language of calculated columns, result tables and prerequisites.
+//! `docs/reference/formulas.md` describes it.
 //!
 //! A formula is parsed (`parser`), and its names are resolved against a course (`compiler`). Both happen once for all
 //! students. The `evaluator` then calculates each student's values as exact fractions.

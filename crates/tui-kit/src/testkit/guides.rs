@@ -11,7 +11,7 @@ use crate::program::Program;
 use crate::render_context::RenderContext;
 use crate::theme::{Theme, ThemeName};
 
-/// Checks the key reference (`keys/NAME.md`) and manual page (`man/lectern-NAME.1`) of the program `C` in the `docs`
+/// Checks the key reference (`reference/keys/NAME.md`) and manual page (`man/lectern-NAME.1`) of `C` in the `docs`
 /// directory.
 ///
 /// Panics if either file is out of date. Set `LECTERN_WRITE_GUIDES=1` to regenerate the files.
@@ -19,7 +19,7 @@ pub fn check_guides<C: CommandFactory>(docs: &Path, scopes: &[Scope]) {
     let program = C::command();
     let name = program.get_name().to_owned();
     let short = name.trim_start_matches("lectern-");
-    check(&docs.join(format!("keys/{short}.md")), guide::keys(&name, scopes).as_bytes());
+    check(&docs.join(format!("reference/keys/{short}.md")), guide::keys(&name, scopes).as_bytes());
     check(&docs.join(format!("man/{name}.1")), &guide::page(program, scopes));
 }
 

@@ -11,7 +11,7 @@ use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_loo
 /// The placeholder in `bind_dn` and `filter` that is replaced with the typed username.
 pub(crate) const USERNAME_PLACEHOLDER: &str = "{username}";
 
-/// The settings for an LDAP directory. See `docs/sign-in.md` for details of each key.
+/// The settings for an LDAP directory. See `docs/operating/sign-in.md` for details of each key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct LdapSettings {

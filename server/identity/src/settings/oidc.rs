@@ -11,7 +11,7 @@ use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_sec
 /// Google's issuer identifier.
 pub(crate) const GOOGLE: &str = "https://accounts.google.com";
 
-/// The settings for an OpenID Connect provider. See `docs/sign-in.md` for details of each key.
+/// The settings for an OpenID Connect provider. See `docs/operating/sign-in.md` for details of each key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct OidcSettings {

@@ -40,8 +40,8 @@ enum Export {
     Separately,
     /// The table is an index, or is calculated from other tables.
     Derived,
-    /// The data isn't exported, because it is secret or for staff only. `docs/data-protection.md` must list this
-    /// omission.
+    /// The data isn't exported, because it is secret or for staff only. `docs/operating/data-protection.md` must list
+    /// this omission.
     Withheld,
     /// The data is not about a student.
     Unneeded,
