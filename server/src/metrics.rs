@@ -137,20 +137,12 @@ pub(crate) fn serve(exporter: Exporter, listener: TcpListener, tls: Option<&Tls>
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use std::collections::BTreeSet;
-    use std::fs;
 
     use lectern_metrics::OF_PROCESS;
 
     use super::*;
-
-    /// Returns the text of all pages in `docs/`, concatenated.
-    pub(crate) fn manual() -> String {
-        let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference")).unwrap();
-        let pages = pages.map(|page| page.unwrap().path()).filter(|page| page.extension().is_some_and(|it| it == "md"));
-        pages.map(|page| fs::read_to_string(page).unwrap()).collect()
-    }
 
     /// Returns the names of the node metrics that `text` mentions.
     fn metric_names(text: &str) -> BTreeSet<&str> {
@@ -173,7 +165,7 @@ pub(crate) mod tests {
             let unknown: Vec<_> = metric_names(text).into_iter().filter(|name| !known.contains(name)).collect();
             assert!(unknown.is_empty(), "nobody measures {unknown:?}");
         }
-        let manual = manual();
+        let manual = include_str!("../../docs/reference/metrics.md");
         let listed = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
         assert_eq!(listed.flat_map(metric_names).collect::<BTreeSet<_>>(), known);
     }

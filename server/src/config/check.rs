@@ -354,7 +354,7 @@ mod tests {
     fn example_config_is_valid_and_matches_manual() {
         let example = Config::parse(include_str!("../../../data/ops/examples/server.toml")).unwrap();
         example.check().unwrap();
-        let manual = crate::metrics::tests::manual();
+        let manual = include_str!("../../../docs/operating/setup-by-hand.md");
         let blocks = manual.split("```").filter_map(|block| block.strip_prefix("toml\n"));
         let shown = blocks.filter(|block| block.contains("\npeer_advertise = "));
         let shown: Vec<_> = shown.map(|block| Config::parse(block).unwrap()).collect();
