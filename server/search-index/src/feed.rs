@@ -27,7 +27,7 @@ const DEBOUNCE_DELAY: Duration = Duration::from_millis(200);
 const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The delay before retrying after an error.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
-/// The delay before retrying skipped documents. A document is skipped if it is unreadable or the index is full.
+/// The longest delay before retrying skipped documents. A document is skipped if it is unreadable or the index is full.
 const RESCAN_DELAY: Duration = if cfg!(test) { Duration::from_millis(300) } else { Duration::from_mins(10) };
 /// How often to process new events during a full scan.
 const EVENT_POLL_INTERVAL: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(5) };
@@ -53,7 +53,7 @@ pub async fn run_feed(search_index: Arc<SearchIndex>, state: impl State, options
             Ok(catalogue) => {
                 let catalogue = search_index.publish(catalogue);
                 let feeder =
-                    Feeder { search_index: &search_index, state: &state, options: &options, catalogue: &catalogue };
+                    Feeder { search_index: &search_index, state: &state, options: &options, catalogue: &catalogue, started: Instant::now() };
                 let result = tokio::select! {
                     result = feeder.feed() => result,
                     corruption = search_index.wait_for_corruption(&catalogue) => Err(corruption),
@@ -95,6 +95,7 @@ struct Feeder<'a, S> {
     state: &'a S,
     options: &'a Options,
     catalogue: &'a Arc<Catalogue>,
+    started: Instant,
 }
 
 /// The reason why the feed stopped following events.
@@ -132,6 +133,12 @@ impl<S: State> Feeder<'_, S> {
         }
     }
 
+    /// Returns when to retry skipped documents. The delay starts short and doubles, because a new node's document reader
+    /// may be installed a little later.
+    fn next_rescan(&self) -> Instant {
+        Instant::now() + self.started.elapsed().clamp(RESCAN_DELAY / 20, RESCAN_DELAY)
+    }
+
     /// Runs a full scan, then indexes events until another scan is needed or the node shuts down.
     async fn follow(&self) -> Result<StopReason, IndexError> {
         // Subscribe before scanning. Changes made during the scan may be processed twice, which is harmless.
@@ -146,7 +153,7 @@ impl<S: State> Feeder<'_, S> {
         let Some(skipped) = scanned else { return Ok(StopReason::RescanNeeded) };
         // If any text was skipped, schedule a rescan for a fixed time. Waiting for a pause in the events would postpone
         // the rescan forever on a busy server.
-        let mut rescan_at = skipped.then(|| Instant::now() + RESCAN_DELAY);
+        let mut rescan_at = skipped.then(|| self.next_rescan());
         let mut idle_at = Some(Instant::now() + IDLE_TIMEOUT);
         loop {
             let first = tokio::select! {
@@ -165,7 +172,7 @@ impl<S: State> Feeder<'_, S> {
             };
             let Some(skipped) = self.index_events(events).await? else { continue };
             if skipped && rescan_at.is_none() {
-                rescan_at = Some(Instant::now() + RESCAN_DELAY);
+                rescan_at = Some(self.next_rescan());
             }
             idle_at = Some(Instant::now() + IDLE_TIMEOUT);
         }

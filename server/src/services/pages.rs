@@ -238,8 +238,9 @@ async fn run_helper<V: Send + 'static>(
     copy: ScratchFile,
     run: impl FnOnce(&Path, &Path) -> Result<V, ExtractError> + Send + 'static,
 ) -> Result<Cached<V>, Status> {
-    let helper = lectern_extract::default_helper()
-        .ok_or_else(|| errors::internal("lectern-extract is not installed beside lectern-server"))?;
+    let helper = lectern_extract::default_helper().ok_or_else(|| {
+        errors::internal("lectern-extract is still being built, or not installed beside lectern-server")
+    })?;
     let running = tokio::task::spawn_blocking(move || {
         let result = run(&helper, &copy.0);
         drop(copy);
