@@ -6,19 +6,20 @@
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$HOME/.cache/lectern/target}
-# `release` is compiled fast, for demo and tests (fast-build.toml); `dist` makes fast programs, for packages and benchmarks.
-BUILD_PROFILE=${BUILD_PROFILE:-release}
+# Cargo's own default, so that `cargo build` and the scripts share a build.
+export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$ROOT/target}
+[[ $CARGO_TARGET_DIR = /* ]] || CARGO_TARGET_DIR=$PWD/$CARGO_TARGET_DIR
+# `dev` compiles quickly, for the demo and the tests. `dist` makes fast programs, for packages and benchmarks.
+BUILD_PROFILE=${BUILD_PROFILE:-dev}
 if [ -f "$ROOT/Cargo.toml" ]; then
-  BIN=$CARGO_TARGET_DIR/$BUILD_PROFILE
+  BIN=$CARGO_TARGET_DIR/${BUILD_PROFILE/#dev/debug}
   RUN=$ROOT/data/run
   # How messages name this script.
   SCRIPT=scripts/${0##*/}
 else
   BIN=$(cd "$ROOT/../../bin" && pwd -P)
   RUN=${XDG_STATE_HOME:-$HOME/.local/state}/lectern
-  SCRIPT=${LECTERN_SCRIPT_NAME:-$0}
-  unset LECTERN_SCRIPT_NAME
+  SCRIPT=$0
   LECTERN_SKIP_BUILD=1
 fi
 # A compiler cache, where there is one, makes a second target directory cheap. It is never required.
@@ -28,6 +29,7 @@ unset LECTERN_CA LECTERN_PROFILE LECTERN_TOKEN LECTERN_CERT LECTERN_KEY LECTERN_
 
 QUIET=${QUIET:-}
 say() { [ -n "$QUIET" ] || printf '%s\n' "$*" >&2; }
+heading() { printf '\n== %d:%02d  %s ==\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 usage_error() { printf 'error: %s\n' "$*" >&2; exit 2; }
 # What a script says of itself above the line that reads this file.
@@ -36,7 +38,6 @@ usage() { sed -n '2,/^\. /s/^# \{0,1\}//p' "$0"; }
 # The names of what the build needs and this machine lacks, one a line.
 missing_tools() {
   command -v cargo >/dev/null 2>&1 || printf 'rust\n'
-  command -v protoc >/dev/null 2>&1 || printf 'protoc\n'
   command -v c++ >/dev/null 2>&1 || command -v g++ >/dev/null 2>&1 || command -v clang++ >/dev/null 2>&1 || printf 'a C++ compiler\n'
   command -v make >/dev/null 2>&1 || printf 'make\n'
   have_libclang || printf 'libclang\n'
@@ -50,20 +51,33 @@ have_libclang() {
   command -v xcrun >/dev/null 2>&1
 }
 
-# The command that installs the four, for this machine; empty when its package manager is not known.
+# The command that installs them, for this machine; empty when its package manager is not known.
 install_command() {
   local sudo=''
   [ "$(id -u)" = 0 ] || sudo='sudo '
   if command -v apt-get >/dev/null 2>&1; then
-    printf '%s' "${sudo}apt-get update && ${sudo}env DEBIAN_FRONTEND=noninteractive apt-get install -y protobuf-compiler libclang-dev g++ make"
+    printf '%s' "${sudo}apt-get update && ${sudo}env DEBIAN_FRONTEND=noninteractive apt-get install -y libclang-dev g++ make"
   elif command -v dnf >/dev/null 2>&1; then
-    printf '%s' "${sudo}dnf install -y protobuf-compiler clang-devel gcc-c++ make"
+    printf '%s' "${sudo}dnf install -y clang-devel gcc-c++ make"
   elif command -v brew >/dev/null 2>&1; then
-    printf '%s' 'brew install protobuf llvm'
+    printf '%s' 'brew install llvm'
   fi
 }
 
-# Installs protoc, libclang, a C++ compiler and make where they are missing; asks first when a person is there.
+# may_install WHAT: asks for consent. Without a terminal, only LECTERN_INSTALL=yes or CI gives it.
+may_install() {
+  local answer
+  if [ "${LECTERN_INSTALL:-}" = yes ] || [ -n "${CI:-}" ]; then
+    say "Installing $1 …"
+  elif [ -t 0 ]; then
+    read -r -p "Install $1? [Y/n] " answer && [[ $answer != [nN]* ]]
+  else
+    say "There is no terminal to ask in. To install $1, set LECTERN_INSTALL=yes."
+    return 1
+  fi
+}
+
+# Installs libclang, a C++ compiler and make where they are missing; asks first when a person is there.
 ensure_tools() {
   local missing command answer
   missing=$(missing_tools | paste -sd, - | sed 's/,/, /g')
@@ -96,21 +110,11 @@ ensure_disk() {
 }
 
 # Whether RocksDB is compiled in this target directory.
-have_rocksdb() { compgen -G "$BIN/build/librocksdb-sys-*/out/librocksdb.a" >/dev/null; }
+have_rocksdb() { [ -n "${ROCKSDB_LIB_DIR:-}" ] || compgen -G "$BIN/build/librocksdb-sys-*/out/librocksdb.a" >/dev/null; }
 
-PROGRAMS=(lectern-server lectern-monitor lectern-student git-remote-lectern lectern-instructor lectern-tutor lectern-extract)
+PROGRAMS=(lectern-demo lectern-server lectern-monitor lectern-student git-remote-lectern lectern-instructor lectern-tutor lectern-extract)
 
-# Has cargo compile RocksDB in a few large units (scripts/cxx). The wrapper lives beside the target directory, so that every checkout names the same compiler:
-# another name would compile RocksDB again.
-use_cxx_wrapper() {
-  local folder=$HOME/.cache/lectern
-  [ "${CXX:-}" != "$folder/cxx" ] || return 0
-  export LECTERN_CXX=${CXX:-c++} CXX=$folder/cxx
-  cmp -s "$ROOT/scripts/cxx" "$CXX" && return 0
-  mkdir -p "$folder" && cp "$ROOT/scripts/cxx" "$CXX.$$" && mv "$CXX.$$" "$CXX"
-}
-
-# Checkouts share a target directory, and cargo compares only the times of files: it would take what another checkout built later
+# Checkouts can share a target directory, and cargo compares only the times of files: it would take what another checkout built later
 # for this one's. So our own crates are built again whenever the checkout changes.
 forget_other_checkout() {
   local built_from=$BIN/.checkout
@@ -125,7 +129,6 @@ forget_other_checkout() {
 
 prepare_build() {
   ensure_tools
-  use_cxx_wrapper
   forget_other_checkout
 }
 
@@ -141,33 +144,34 @@ build() {
     say 'Building changes …'
   else
     ensure_disk 6144 "$CARGO_TARGET_DIR"
-    say 'Building for the first time. This takes about 20 minutes on two cores, a fifth of it for RocksDB …'
+    say 'Building for the first time. This takes 10 to 20 minutes on two cores, and begins with RocksDB …'
     run_cargo build --package librocksdb-sys
     say 'RocksDB is built. Building the programs …'
   fi
   run_cargo build --workspace "${programs[@]}"
 }
 
-# cargo may start a compiler cache, which stays: it must not inherit the lock (9).
-run_cargo() {
-  local command=$1 settings=()
-  shift
-  [ "$BUILD_PROFILE" != release ] || settings=(--config scripts/fast-build.toml)
-  (cd "$ROOT" && cargo ${settings[@]+"${settings[@]}"} "$command" --profile "$BUILD_PROFILE" --locked "$@") >&2 9>&- || fail 'the build failed: see above'
+# cargo may start a compiler cache, which stays: it must not inherit a script's lock (9).
+run_cargo() { (cd "$ROOT" && cargo "$1" --profile "$BUILD_PROFILE" --locked "${@:2}") >&2 9>&- || fail 'the build failed: see above'; }
+
+# Answers --help and refuses unknown words from the launcher's help text, so that nobody waits for a build to see either.
+check_launcher_arguments() {
+  local file=$ROOT/crates/demo/help/${0##*/}.txt help word previous=''
+  [ -f "$file" ] || return 0
+  help=$(sed "s,{name},$SCRIPT,; s,{run},data/run," "$file")
+  for word; do
+    case $previous:$word in
+      --dir:* | --open:* | *:[0-9]* | *:--start-tutor | *:--version) ;;
+      *:-h | *:--help | *:help) printf '%s\n' "$help"; exit 0 ;;
+      *) [[ $help = *$'\n'"  ${word%%=*} "* ]] || usage_error "unknown argument \`$word\`; see $SCRIPT --help" ;;
+    esac
+    previous=$word
+  done
 }
 
-# Lets one run of a script at a time go on in the folder $1, and tells the others. The system takes the lock back when the run ends,
-# however it ends; what is started to stay must not inherit it (9>&-).
-alone() {
-  exec 9>"$1/${0##*/}.lock"
-  # macOS has no flock of its own.
-  if command -v flock >/dev/null 2>&1; then flock -n 9; else perl -e 'open my $lock, ">&=9"; exit !flock $lock, 6'; fi ||
-    fail "another $SCRIPT is building or starting in $1; wait until it ends"
+# Runs the launcher, crates/demo.
+launch() {
+  [ -x "$BIN/lectern-demo" ] || build
+  [ ! -f "$ROOT/Cargo.toml" ] || export LECTERN_DEMO_CHECKOUT=$ROOT
+  exec "$BIN/lectern-demo" "$@"
 }
-
-# How process $1 was called. macOS has no /proc, and cuts lines to the width of the terminal unless it is told not to.
-if [ -d /proc/self ]; then
-  command_of() { tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline"; }
-else
-  command_of() { ps -ww -o command= -p "$1" 2>/dev/null; }
-fi

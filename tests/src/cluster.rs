@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use lectern_demo::{Network, Server};
 use serde_json::Value;
 
 use crate::program::{Person, RunResult, bin};
@@ -27,7 +28,7 @@ pub const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ti
 /// A cluster of server processes. Dropping it kills the nodes and deletes their data.
 pub struct Cluster {
     dir: tempfile::TempDir,
-    net: String,
+    net: Network,
     /// A bound socket that reserves the loopback subnet for this cluster.
     _claim: TcpListener,
     size: u32,
@@ -74,13 +75,13 @@ impl Cluster {
     }
 
     fn bootstrap_with(size: u32, tls: bool, program: Option<PathBuf>) -> Self {
-        let program = program.unwrap_or_else(|| bin("lectern-server"));
+        let founder = program.map_or_else(server, Server);
         let dir = tempfile::tempdir().expect("a temporary folder");
         let (net, claim) = free_net();
         let nodes = (0..size).map(|_| None).collect();
         let mut cluster = Self {
             dir,
-            net,
+            net: Network(net),
             _claim: claim,
             size,
             nodes,
@@ -93,21 +94,14 @@ impl Cluster {
             programs: Vec::new(),
             node_config: Vec::new(),
         };
-        let genesis = cluster.path("genesis.json");
-        let mut init = Command::new(&program);
-        init.args(["init", "--admin", "admin", "--print-code-only", "--genesis"]).arg(&genesis);
-        for node in 1..=size {
-            init.args(["--member", &format!("{node}={},{}", cluster.peer_address(node), cluster.address(node))]);
-        }
-        let code =
-            RunResult::new("lectern-server init".into(), init.output().expect("lectern-server starts")).ok().stdout;
-        fs::write(cluster.path("admin-code"), code.trim()).expect("the folder is writable");
-        (1..=size).for_each(|node| cluster.init_node(&program, node));
+        let data_dir = |node: u64| cluster.data_dir(node.try_into().expect("a small number"));
+        founder
+            .create_cluster(cluster.dir.path(), &cluster.net, size.into(), data_dir)
+            .expect("the cluster is created");
         if tls {
-            cluster.certs(&["ca", "--genesis", genesis.to_str().expect("UTF-8")]);
-            for node in 1..=size {
-                cluster.certs(&["node", "--node", &node.to_string(), "--host", &format!("{}.{node}", cluster.net)]);
-            }
+            server()
+                .create_certificates(cluster.dir.path(), &cluster.net, size.into())
+                .expect("certificates are created");
             cluster.fingerprint = Some(cluster.newest_fingerprint());
         }
         cluster
@@ -115,26 +109,22 @@ impl Cluster {
 
     /// Recreates the wiped data directory of one of the initial nodes.
     pub fn reinit_node(&self, node: u32) {
-        self.init_node(&bin("lectern-server"), node);
-    }
-
-    fn init_node(&self, program: &Path, node: u32) {
-        let mut init = Command::new(program);
-        init.arg("init").arg("--from").arg(self.path("genesis.json"));
-        init.args(["--node", &node.to_string(), "--data"]).arg(self.data_dir(node));
-        RunResult::new(format!("lectern-server init --node {node}"), init.output().expect("lectern-server starts"))
-            .ok();
+        server().create_node(self.dir.path(), node.into(), &self.data_dir(node)).expect("the node is created");
     }
 
     /// Runs `lectern-server certs` on the cluster's CA directory, and asserts that it succeeds.
     pub fn certs(&self, args: &[&str]) -> RunResult {
-        let mut certs = Command::new(bin("lectern-server"));
-        certs.arg("certs").args(args).arg("--dir").arg(self.certs_dir());
+        let mut certs = server().certs(self.dir.path(), args);
         RunResult::new(
             format!("lectern-server certs {}", args.join(" ")),
             certs.output().expect("lectern-server starts"),
         )
         .ok()
+    }
+
+    /// Returns the first administrator's one-time code.
+    pub fn admin_code(&self) -> String {
+        fs::read_to_string(self.path("admin-code")).expect("the cluster was created").trim().to_owned()
     }
 
     /// Returns the directory that holds the CA and the node certificates.
@@ -144,7 +134,7 @@ impl Cluster {
 
     /// Returns the fingerprint of the CA that currently signs certificates.
     pub fn newest_fingerprint(&self) -> String {
-        self.certs(&["show", "--print-fingerprint-only"]).stdout.trim().to_owned()
+        server().fingerprint(self.dir.path()).expect("the cluster has a CA")
     }
 
     fn tls_config(&self, node: u32) -> String {
@@ -181,11 +171,9 @@ impl Cluster {
         let config = self.path(&format!("node{node}.toml"));
         let node_lines = self.node_config.iter().filter(|(of, _)| *of == node).map(|(_, lines)| lines.as_str());
         let text = format!(
-            "data_dir = \"{}\"\nclient_listen = {:?}\npeer_listen = {:?}\nmetrics_listen = \"{}.{node}:7602\"\n{}{}{}",
+            "data_dir = \"{}\"\n{}{}{}{}",
             self.data_dir(node).display(),
-            self.address(node),
-            self.peer_address(node),
-            self.net,
+            self.net.config(node.into()),
             self.extra_config,
             node_lines.collect::<String>(),
             if self.fingerprint.is_some() { self.tls_config(node) } else { String::new() },
@@ -198,18 +186,15 @@ impl Cluster {
     pub fn start_node_with(&mut self, node: u32, config: &Path) {
         let log = File::options().create(true).append(true).open(self.log_path(node)).expect("the log opens");
         let custom_program = self.programs.iter().find(|(of, _)| *of == node).map(|(_, program)| program.clone());
-        let program = custom_program.unwrap_or_else(|| bin("lectern-server"));
-        let mut command = match self.open_files {
-            None => Command::new(program),
-            Some(count) => {
-                let mut shell = Command::new("sh");
-                shell.args(["-c", &format!("ulimit -n {count} && exec \"$0\" \"$@\"")]).arg(program);
-                shell
-            }
-        };
-        command.arg("run").arg("--config").arg(config).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
-        // All nodes share this machine's clock, so their clocks always agree.
-        command.env("LECTERN_TRUST_CLOCK", "1");
+        let mut command = custom_program.map_or_else(server, Server).run(config);
+        if let Some(count) = self.open_files {
+            let mut shell = Command::new("sh");
+            shell.args(["-c", &format!("ulimit -n {count} && exec \"$0\" \"$@\"")]);
+            shell.arg(command.get_program()).args(command.get_args());
+            shell.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
+            command = shell;
+        }
+        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         for (of, key, value) in &self.node_env {
             if *of == node {
                 command.env(key, value);
@@ -332,12 +317,12 @@ impl Cluster {
 
     /// Returns the address on which a node serves clients.
     pub fn address(&self, node: u32) -> String {
-        format!("{}.{node}:7600", self.net)
+        self.net.client(node.into())
     }
 
     /// Returns the address on which a node serves metrics.
     pub fn metrics_address(&self, node: u32) -> String {
-        format!("{}.{node}:7602", self.net)
+        self.net.metrics(node.into())
     }
 
     /// Fetches a node's metrics as text.
@@ -353,7 +338,7 @@ impl Cluster {
 
     /// Returns the address on which a node accepts peer connections.
     pub fn peer_address(&self, node: u32) -> String {
-        format!("{}.{node}:7601", self.net)
+        self.net.peer(node.into())
     }
 
     /// Returns a node's data directory.
@@ -378,7 +363,7 @@ impl Cluster {
 
     /// Activates the administrator's account with the bootstrap code, and signs in.
     pub fn admin(&self) -> Person {
-        let code = fs::read_to_string(self.path("admin-code")).expect("bootstrap wrote the admin code");
+        let code = self.admin_code();
         self.activate("admin", code.trim())
     }
 
@@ -397,6 +382,10 @@ impl Cluster {
         let code = issued["codes"][0]["code"].as_str().unwrap_or_else(|| panic!("no code in {issued}")).to_owned();
         self.activate(username, &code)
     }
+}
+
+fn server() -> Server {
+    Server(bin("lectern-server"))
 }
 
 /// Finds an unused loopback subnet. Returns the subnet's prefix, and a listener that reserves the subnet until it is

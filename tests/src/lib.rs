@@ -5,8 +5,7 @@
 //! subcommands, and a `Terminal` drives its full-screen interface. The programs in `src/bin` are mostly benchmarks and
 //! drills.
 //!
-//! The tests run programs from the whole workspace, which `cargo test` doesn't build. Build them first with
-//! `cargo build --release --workspace`, or use `scripts/test`.
+//! The tests run programs from the whole workspace, so run `cargo test` in its root, or use `scripts/test`.
 
 pub mod asker;
 pub mod class;

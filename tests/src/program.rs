@@ -19,7 +19,7 @@ pub fn bin_dir() -> PathBuf {
     if let Some(dir) = std::env::var_os("LECTERN_TEST_BIN") {
         return dir.into();
     }
-    // A test binary is target/release/deps/NAME-HASH, while a program is target/release/NAME.
+    // A test binary is target/debug/deps/NAME-HASH, while a program is target/debug/NAME.
     let exe = std::env::current_exe().expect("the executable's path is available");
     let dir = exe.parent().expect("the executable has a parent directory");
     let built = if dir.ends_with("deps") { dir.parent().expect("deps has a parent directory") } else { dir };
@@ -29,8 +29,18 @@ pub fn bin_dir() -> PathBuf {
 /// Returns the path of a program. Panics with build instructions if it hasn't been built.
 pub fn bin(name: &str) -> PathBuf {
     let path = bin_dir().join(name);
-    assert!(path.exists(), "{} is not built; run `cargo build --release --workspace` first", path.display());
+    assert!(path.exists(), "{} is not built; run `cargo build` first", path.display());
     path
+}
+
+/// Returns a command for a script in `scripts/`. The script uses the programs that are built.
+pub fn script(name: &str) -> Command {
+    let bin = bin_dir();
+    let mut script = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts").join(name));
+    script.env("CARGO_TARGET_DIR", bin.parent().expect("the programs are below the target directory"));
+    script.envs(bin.file_name().filter(|name| *name != "debug").map(|profile| ("BUILD_PROFILE", profile)));
+    script.env("LECTERN_SKIP_BUILD", "1").stdin(Stdio::null());
+    script
 }
 
 /// Runs `lectern-server` to completion. Stdin is empty, so prompts get no answer.

@@ -503,7 +503,7 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
 /// Returns the class's secrets, along with their hex-encoded hashes. A careless program might print a secret in either
 /// form.
 fn secrets(class: &Class, token: &str) -> Vec<String> {
-    let code = fs::read_to_string(class.cluster.path("admin-code")).expect("bootstrap wrote the admin code");
+    let code = class.cluster.admin_code();
     let genesis = fs::read_to_string(class.cluster.data_dir(1).join("genesis.json")).expect("the node's genesis");
     let genesis: Value = serde_json::from_str(&genesis).expect("JSON");
     let bytes: Vec<u8> = token

@@ -2,11 +2,11 @@
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use lectern_tests::RunResult;
-use lectern_tests::program::bin_dir;
+use lectern_tests::program::script;
 use serde_json::Value;
 
 /// The user and group ID of `nobody`. Used to drop privileges when the tests run as root.
@@ -27,10 +27,8 @@ impl Packages {
     fn build() -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o755)).expect("permissions can be set");
-        let mut package = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/package"));
+        let mut package = script("package");
         package.args(["--test", "--output"]).arg(folder.path().join("packages"));
-        package.env("CARGO_TARGET_DIR", bin_dir().parent().expect("target/release is below target"));
-        package.env("LECTERN_SKIP_BUILD", "1").stdin(Stdio::null());
         RunResult::new("scripts/package".into(), package.output().expect("the script starts")).ok();
         Self { folder }
     }

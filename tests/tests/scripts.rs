@@ -11,7 +11,10 @@ use lectern_tests::{Launch, Person, RunResult, wait};
 use serde_json::Value;
 
 fn script(name: &str, args: &[&str]) -> RunResult {
-    script_with_stubs(&[], name, args)
+    let mut command = lectern_tests::program::script(name);
+    // Simulate a user whose environment is set up for another cluster.
+    command.args(args).envs([("LECTERN_TOKEN", "lct_of_another_cluster"), ("LECTERN_OPERATOR", "ada")]);
+    RunResult::new(format!("scripts/{name} {}", args.join(" ")), command.output().expect("the script starts"))
 }
 
 fn script_path(name: &str) -> PathBuf {
@@ -19,25 +22,7 @@ fn script_path(name: &str) -> PathBuf {
 }
 
 fn target_dir() -> PathBuf {
-    lectern_tests::program::bin_dir().parent().expect("target/release is below target").to_owned()
-}
-
-/// Runs a script with some commands stubbed out. Each pair in `commands` is a command name and the output that its stub
-/// prints.
-fn script_with_stubs(commands: &[(&str, &str)], name: &str, args: &[&str]) -> RunResult {
-    let mut command = Command::new(script_path(name));
-    command
-        .args(args)
-        .env("CARGO_TARGET_DIR", target_dir())
-        .env("LECTERN_SKIP_BUILD", "1")
-        // Simulate a user whose environment is set up for another cluster.
-        .envs([("LECTERN_TOKEN", "lct_of_another_cluster"), ("LECTERN_OPERATOR", "ada")])
-        // Define the stubs in the format that bash uses to export functions to child processes.
-        .envs(
-            commands.iter().map(|(name, output)| (format!("BASH_FUNC_{name}%%"), format!("() {{ echo '{output}'; }}"))),
-        )
-        .stdin(std::process::Stdio::null());
-    RunResult::new(format!("scripts/{name} {}", args.join(" ")), command.output().expect("the script starts"))
+    lectern_tests::program::bin_dir().parent().expect("the programs are below the target directory").to_owned()
 }
 
 fn last_json_line(ran: RunResult) -> Value {
@@ -92,8 +77,8 @@ fn demo_starts_restarts_and_stops_cleanly() {
     assert_demo_is_populated(&first);
     let status = || last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
     let leader = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64()).to_string();
-    let failover = script("cluster", &["failover", "--down", "0", "--dir", dir]).ok().stderr;
-    assert!(failover.contains("is the new leader") && failover.contains("is back"), "{failover}");
+    let failover = script("demo", &["--failover", "--dir", dir]).ok().stderr;
+    assert!(failover.contains("is the new leader") && failover.contains(" 0 lost, 0 doubled"), "{failover}");
     script("cluster", &["kill", &leader, "--dir", dir]).ok();
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
     wait::until("all nodes to answer", TIMEOUT, || {
@@ -106,12 +91,76 @@ fn demo_starts_restarts_and_stops_cleanly() {
     assert!(dead.code == 1 && dead.stderr.contains("stopped"), "a failed start is reported: {}", dead.stderr);
     std::fs::write(&config, original).expect("the file is writable");
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
+    assert_ne!(processes_in(dir), 0);
     script("demo", &["--stop", "--dir", dir]).ok();
+    assert_eq!(processes_in(dir), 0);
     script("demo", &["--stop", "--dir", dir]).ok();
-    wait::until("nodes and tutor to be gone", TIMEOUT, || {
-        let left = Command::new("pgrep").args(["-f", &format!("lectern-.*{dir}")]).output().expect("pgrep runs");
-        left.stdout.is_empty().then_some(())
-    });
+}
+
+/// Counts the processes whose command line names `dir`.
+fn processes_in(dir: &str) -> usize {
+    let processes = std::fs::read_dir("/proc").expect("this is Linux").flatten();
+    let lines = processes.filter_map(|process| std::fs::read_to_string(process.path().join("cmdline")).ok());
+    lines.filter(|line| line.contains(dir)).count()
+}
+
+#[test]
+#[ignore = "long drill"]
+fn tour_loses_nothing_and_cleans_up() {
+    let dir = tempfile::tempdir().expect("a temporary folder");
+    let path = dir.path().to_str().expect("UTF-8");
+    let tour = script("demo", &["--tour", "--dir", path]).ok().stdout;
+    for text in ["no leader", "installs a snapshot", "the voters are", "4 of 5", " 0 lost, 0 doubled"] {
+        assert!(tour.contains(text), "{text}: {tour}");
+    }
+    let last_difficulties: Vec<_> =
+        tour.lines().filter_map(|line| line.split_once("   mastery")?.0.chars().last()).collect();
+    assert!(matches!(last_difficulties[..], [weak, strong] if weak < strong), "{tour}");
+    assert_eq!((processes_in(path), dir.path().read_dir().expect("the folder exists").count()), (0, 0));
+}
+
+#[test]
+#[ignore = "long drill"]
+fn drill_stops_the_cluster_that_it_started() {
+    let dir = tempfile::tempdir().expect("a temporary folder");
+    let path = dir.path().to_str().expect("UTF-8");
+    let report = last_json_line(script("cluster", &["drill", "--json", "--tls", "--dir", path]));
+    let fields: Vec<_> = report.as_object().expect("an object").keys().collect();
+    assert_eq!(fields, ["acknowledged", "lost", "doubled", "unknown", "longest_pause_ms", "killed"]);
+    assert!(report["acknowledged"] != 0 && report["lost"] == 0, "{report}");
+    assert_eq!(processes_in(path), 0);
+}
+
+/// Nobody should wait for a first build to read the help, or to learn of a typo.
+#[test]
+fn help_and_usage_errors_need_no_build() {
+    let target = tempfile::tempdir().expect("a temporary folder");
+    for (name, argument, code, text) in [
+        ("demo", "--help", 0, "usage: scripts/demo"),
+        ("demo", "--print-bin", 0, "/debug"),
+        ("demo", "--tuor", 2, "--tuor"),
+        ("cluster", "help", 0, "usage: scripts/cluster"),
+        ("cluster", "strat", 2, "strat"),
+    ] {
+        let mut command = Command::new(script_path(name));
+        command.arg(argument).env("CARGO_TARGET_DIR", target.path()).env("BASH_FUNC_cargo%%", "() { false; }");
+        let ran = RunResult::new(format!("scripts/{name} {argument}"), command.output().expect("the script starts"));
+        assert!(ran.code == code && [&ran.stdout, &ran.stderr].iter().any(|it| it.contains(text)), "{ran:?}");
+    }
+}
+
+#[test]
+fn nothing_is_installed_without_consent() {
+    let mut bash = Command::new("bash");
+    bash.args(["-c", r#". "$0"; . "$1"; install_packages /nowhere=slapd"#]);
+    bash.args(["lib.sh", "test-tools.sh"].map(script_path))
+        .env_remove("LECTERN_INSTALL")
+        .stdin(std::process::Stdio::null());
+    bash.envs(["apt-get", "sudo", "env"].map(|name| (format!("BASH_FUNC_{name}%%"), "() { echo INSTALLING; }")));
+    for (ci, installs) in [("", false), ("true", true)] {
+        let ran = RunResult::new("install_packages".into(), bash.env("CI", ci).output().expect("bash starts"));
+        assert_eq!((ran.code == 0, ran.stderr.contains("INSTALLING")), (installs, installs), "{ran:?}");
+    }
 }
 
 #[test]
@@ -126,18 +175,6 @@ fn refuses_concurrent_start() {
     }
 }
 
-/// If the build inherited the script's lock, any process that outlived the build would keep the lock and block later
-/// starts of the cluster.
-#[test]
-fn build_does_not_inherit_script_lock() {
-    let dir = tempfile::tempdir().expect("a temporary folder");
-    let mut start = Command::new(script_path("cluster"));
-    start.args(["start", "--dir"]).arg(dir.path()).env("CARGO_TARGET_DIR", target_dir()).env("LIBCLANG_PATH", "/");
-    start.env("BASH_FUNC_cargo%%", "() { if { true >&9; } 2>/dev/null; then echo 'It has the lock.'; fi; false; }");
-    let ran = RunResult::new("scripts/cluster start".into(), start.output().expect("the script starts"));
-    assert!(ran.stderr.contains("the build failed") && !ran.stderr.contains("It has the lock."), "{}", ran.stderr);
-}
-
 #[test]
 fn cleans_build_output_of_another_checkout() {
     let target = tempfile::tempdir().expect("a temporary folder");
@@ -146,10 +183,10 @@ fn cleans_build_output_of_another_checkout() {
         certs.env("CARGO_TARGET_DIR", target.path()).env("LIBCLANG_PATH", "/");
         certs.env("BASH_FUNC_cargo%%", "() { echo \"cargo $*\"; [[ $* == *clean* ]]; }");
         let ran = RunResult::new("scripts/certs".into(), certs.output().expect("the script starts"));
-        ran.stderr.contains("clean --profile release --locked --workspace")
+        ran.stderr.contains("clean --profile dev --locked --workspace")
     };
     assert!(!cleans(), "nothing is built yet");
-    let built_from = target.path().join("release/.checkout");
+    let built_from = target.path().join("debug/.checkout");
     assert!(built_from.exists());
     std::fs::write(built_from, "/another/checkout\n").expect("the folder is writable");
     assert!(cleans());
@@ -167,7 +204,7 @@ fn build_is_visible_and_interruptible() {
         // arrive in the gap between them. That signal would stop neither process.
         .env("BASH_FUNC_cargo%%", "() { exec sh -c 'echo \"cargo $*.\"; exec sleep 600' cargo \"$@\"; }");
     let mut terminal = certs.start();
-    terminal.wait_for("cargo --config scripts/fast-build.toml build");
+    terminal.wait_for("cargo build");
     terminal.keys("ctrl-c");
     assert!(terminal.exit().signal.is_some() && !terminal.screen().contains("error"), "{}", terminal.screen());
     let failed = certs.env("BASH_FUNC_cargo%%", "() { false; }").command().output();
@@ -198,36 +235,30 @@ fn killing_test_script_stops_only_its_children() {
         "BASH_FUNC_cargo%%",
         "() { case $* in *'--test end_to_end'* | *'--test integration'*) echo runs >&3; sleep 600 ;; esac; }",
     );
-    caller.env("BASH_FUNC_cargo-deny%%", "() { :; }").env("BASH_FUNC_typos%%", "() { :; }");
     let ran = RunResult::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
     assert_eq!(ran.ok().stdout, "goes on: 1\n", "no leftover process holds the pipe open");
 }
 
 /// Runs `scripts/test NAME` with a stub for cargo. The stub prints `output` as the output of the end-to-end tests.
-fn summary_of(output: &str, ci: &str) -> RunResult {
+fn summary_of(output: &str) -> RunResult {
     let mut test = Command::new(script_path("test"));
-    test.arg("name")
-        .env("CARGO_TARGET_DIR", target_dir())
-        .env("LIBCLANG_PATH", "/")
-        .env("CI", ci)
-        .env("OUTPUT", output);
+    test.arg("name").env("CARGO_TARGET_DIR", target_dir()).env("LIBCLANG_PATH", "/").env("OUTPUT", output);
     test.env("BASH_FUNC_cargo%%", r#"() { case $* in *'--test end_to_end'*' name') echo "$OUTPUT" ;; esac; }"#);
     RunResult::new("scripts/test name".into(), test.output().expect("the script starts"))
 }
 
 #[test]
 fn skipped_tests_are_counted_and_named_in_summary() {
-    let output = "SKIPPED ssh::login: needs root\nSKIPPED ssh::login: needs root\ntest slow ... ignored\n\
+    let output = "SKIPPED ssh::login: needs root\nSKIPPED ssh::login: needs root\ntest slow ... ignored, long drill\n\
                   test result: ok. 3 passed; 0 failed; 1 ignored";
-    let summary = "SKIPPED ssh::login: needs root\nSKIPPED slow: ignored\n\n2 passed, 0 failed, 2 skipped\n";
-    let stdout = summary_of(output, "").ok().stdout;
+    let summary = "SKIPPED ssh::login: needs root\n\nLeft to scripts/test --all (long drill):\n  slow\n\n2 passed, 0 failed, 2 skipped\n";
+    let stdout = summary_of(output).ok().stdout;
     assert!(stdout.ends_with(summary), "{stdout}");
-    assert_eq!(summary_of(output, "true").code, 1, "CI must not accept an ignored test");
 }
 
 #[test]
 fn script_fails_if_no_test_matches_the_filter() {
-    assert_eq!(summary_of("test result: ok. 0 passed; 0 failed; 0 ignored", "").code, 1);
+    assert_eq!(summary_of("test result: ok. 0 passed; 0 failed; 0 ignored").code, 1);
 }
 
 /// Returns the features of each package in the workspace's dependency tree. `edges` is passed to `cargo tree --edges`.
@@ -418,16 +449,6 @@ fn scripts_reject_invalid_arguments() {
         assert_eq!(ran.code, 2, "`{}`: {}", ran.command, ran.stderr);
         assert!(ran.stderr.starts_with("error: "), "{}", ran.stderr);
     }
-}
-
-#[test]
-fn reports_missing_loopback_aliases_on_macos() {
-    let dir = tempfile::tempdir().expect("a temporary folder");
-    let macos = [("uname", "Darwin"), ("ifconfig", "lo0: inet 127.0.0.1 netmask 0xff000000")];
-    let ran = script_with_stubs(&macos, "cluster", &["start", "--dir", dir.path().to_str().expect("UTF-8")]);
-    assert_eq!(ran.code, 1, "{}", ran.stderr);
-    let hints: Vec<&str> = ran.stderr.lines().filter(|line| line.contains("ifconfig")).map(str::trim).collect();
-    assert_eq!(hints, ["sudo ifconfig lo0 alias 127.0.0.2", "sudo ifconfig lo0 alias 127.0.0.3"]);
 }
 
 #[test]

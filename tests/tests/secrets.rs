@@ -38,7 +38,7 @@ fn secrets_never_appear_in_logs_or_output() {
     class.assignment("hw1", &[]);
     let mut secrets: Vec<(String, String)> = vec![("the password".into(), PASSWORD.into())];
     let mut add = |description: &str, secret: String| secrets.push((description.to_owned(), secret));
-    add("the founding code", fs::read_to_string(class.cluster.path("admin-code")).expect("bootstrap wrote the file"));
+    add("the founding code", class.cluster.admin_code());
 
     class.admin.run(&["account", "create", "grace", "--name", "Grace Hopper"]).ok();
     let issued = class.admin.run(&["account", "code", "grace"]).json();

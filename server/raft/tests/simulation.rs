@@ -10,8 +10,8 @@ use std::env;
 use lab::{FULL_COVERAGE_SEEDS, cores, run_seed, run_seeds};
 use lectern_raft::sim::Options;
 
-/// The default number of simulated clusters. `scripts/test --long` simulates 5,000.
-const DEFAULT_SEEDS: u64 = 500;
+/// The default number of simulated clusters. `scripts/test --all` simulates 500, and `--long` 5,000.
+const DEFAULT_SEEDS: u64 = 100;
 
 #[test]
 fn cluster_stays_safe_and_recovers_from_faults() {

@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use etcd_client::KvClient;
 use lectern_client::{Secret, v1};
 use lectern_rpc::v1::assignment_service_client::AssignmentServiceClient;
 use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
@@ -12,6 +11,7 @@ use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
 
+use crate::etcd_api::EtcdClient;
 use crate::stats::CallFailure;
 
 /// The course that the benchmark uses.
@@ -38,7 +38,7 @@ pub enum Caller {
     /// A Lectern client, signed in as a student.
     Lectern(Box<Student>),
     /// An etcd client.
-    Etcd(Box<KvClient>),
+    Etcd(Box<EtcdClient>),
     /// A client of the no-op server.
     Empty(ClusterServiceClient<Channel>),
 }
@@ -110,12 +110,12 @@ impl Caller {
             }
             (Self::Lectern(student), Workload::Read) => student.read().await.map_err(|status| classify_status(&status)),
             (Self::Etcd(kv), Workload::Write) => {
-                kv.put(key, text_of(key), None).await.map(|_| ()).map_err(classify_etcd_error)
+                kv.put(key, text_of(key)).await.map_err(|status| classify_status(&status))
             }
-            (Self::Etcd(kv), Workload::Read) => match kv.get(READ_KEY, None).await {
-                Ok(answer) if answer.count() == 1 => Ok(()),
-                Ok(answer) => Err(CallFailure::Error(format!("{} values, not one", answer.count()))),
-                Err(error) => Err(classify_etcd_error(error)),
+            (Self::Etcd(kv), Workload::Read) => match kv.get(READ_KEY).await {
+                Ok(1) => Ok(()),
+                Ok(count) => Err(CallFailure::Error(format!("{count} values, not one"))),
+                Err(status) => Err(classify_status(&status)),
             },
             (Self::Empty(client), _) => {
                 client.get_status(v1::GetStatusRequest {}).await.map(|_| ()).map_err(|status| classify_status(&status))
@@ -127,13 +127,6 @@ impl Caller {
 /// Returns a text of exactly [`TEXT_BYTES`] bytes that is unique to `key`.
 pub fn text_of(key: &str) -> String {
     format!("{key:-<TEXT_BYTES$}")
-}
-
-fn classify_etcd_error(error: etcd_client::Error) -> CallFailure {
-    match error {
-        etcd_client::Error::GRpcStatus(status) => classify_status(&status),
-        other => CallFailure::Unknown(other.to_string()),
-    }
 }
 
 /// Classifies a gRPC error. The outcome is unknown if the status code leaves open whether the call took effect.

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use etcd_client::{Client, KvClient};
 use lectern_proto::CHUNK_BYTES;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::runtime::Runtime;
@@ -14,6 +13,7 @@ use tokio::task::JoinSet;
 
 use crate::BenchResult;
 use crate::caller::{Caller, READ_KEY, TEXT_BYTES, text_of};
+use crate::etcd_api::EtcdClient;
 use crate::system::{NODES, READY_TIMEOUT, StopSignal, System};
 
 /// The polling interval while waiting for a leader, and the delay before retrying a write.
@@ -39,10 +39,8 @@ impl Etcd {
         let mut etcd = Self { program: program.to_owned(), dir: tempfile::tempdir()?, nodes, stopping: Vec::new() };
         etcd.restore(runtime)?;
         let leader = etcd.leader(runtime)?;
-        runtime.block_on(async {
-            let mut client = Client::connect([address(leader, 2379)], None).await?;
-            client.put(READ_KEY, &text_of(READ_KEY)[..TEXT_BYTES], None).await
-        })?;
+        let mut client = runtime.block_on(EtcdClient::connect(address(leader, 2379)))?;
+        runtime.block_on(client.put(READ_KEY, &text_of(READ_KEY)[..TEXT_BYTES]))?;
         Ok(etcd)
     }
 
@@ -70,10 +68,10 @@ impl Etcd {
         let mut members = Vec::new();
         let mut leaders = Vec::new();
         for node in (1..=NODES).filter(|node| self.nodes[*node as usize - 1].is_some()) {
-            let request = async { Client::connect([address(node, 2379)], None).await?.status().await };
-            let status = tokio::time::timeout(20 * POLL_INTERVAL, request).await.ok()?.ok()?;
-            members.push((status.header()?.member_id(), node));
-            leaders.push(status.leader());
+            let request = async { EtcdClient::connect(address(node, 2379)).await.ok()?.status().await.ok() };
+            let status = tokio::time::timeout(20 * POLL_INTERVAL, request).await.ok()??;
+            members.push((status.header.member_id, node));
+            leaders.push(status.leader);
         }
         let leader = *leaders.first()?;
         let (_, node) = members.iter().find(|(member, _)| *member == leader)?;
@@ -88,10 +86,10 @@ pub fn version(program: &Path) -> BenchResult<String> {
 }
 
 /// Writes one large value for each number, retrying each write until it succeeds or times out.
-async fn put_values(mut kv: KvClient, numbers: impl Iterator<Item = u64>) -> BenchResult<()> {
+async fn put_values(mut kv: EtcdClient, numbers: impl Iterator<Item = u64>) -> BenchResult<()> {
     for number in numbers {
         let began = Instant::now();
-        while let Err(error) = kv.put(format!("value{number}"), value(number), None).await {
+        while let Err(error) = kv.put(&format!("value{number}"), value(number)).await {
             if began.elapsed() > READY_TIMEOUT {
                 return Err(error.into());
             }
@@ -135,8 +133,8 @@ impl System for Etcd {
     }
 
     fn connect(&self, runtime: &Runtime, node: u32, _: usize) -> BenchResult<Caller> {
-        let client = runtime.block_on(Client::connect([address(node, 2379)], None))?;
-        Ok(Caller::Etcd(Box::new(client.kv_client())))
+        let client = runtime.block_on(EtcdClient::connect(address(node, 2379)))?;
+        Ok(Caller::Etcd(Box::new(client)))
     }
 
     fn share_connection(&self, caller: &Caller, _: usize) -> BenchResult<Caller> {
@@ -145,11 +143,11 @@ impl System for Etcd {
 
     fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<Duration> {
         let leader = self.leader(runtime)?;
-        let client = runtime.block_on(Client::connect([address(leader, 2379)], None))?;
+        let client = runtime.block_on(EtcdClient::connect(address(leader, 2379)))?;
         let values = bytes.div_ceil(CHUNK_BYTES as u64);
         let (mut writers, began) = (JoinSet::new(), Instant::now());
         for first in 0..IN_FLIGHT as u64 {
-            writers.spawn_on(put_values(client.kv_client(), (first..values).step_by(IN_FLIGHT)), runtime.handle());
+            writers.spawn_on(put_values(client.clone(), (first..values).step_by(IN_FLIGHT)), runtime.handle());
         }
         runtime.block_on(writers.join_all()).into_iter().collect::<BenchResult<()>>()?;
         Ok(began.elapsed())

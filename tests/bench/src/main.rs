@@ -19,6 +19,7 @@
 mod caller;
 mod empty;
 mod etcd;
+mod etcd_api;
 mod folder;
 mod grades;
 mod growth;

@@ -64,7 +64,7 @@ impl Cluster {
         (isolated, secured): (bool, bool),
     ) -> Result<Self, String> {
         if !server.exists() {
-            return Err(format!("{} is not built; run `cargo build --release --workspace` first", server.display()));
+            return Err(format!("{} is not built; run `cargo build` first", server.display()));
         }
         let node = |slot| Node { member_id: if slot <= addresses.nodes { slot } else { 0 }, ..Node::default() };
         let nodes = (1..=addresses.slot_count()).map(node).collect();

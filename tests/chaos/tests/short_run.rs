@@ -1,5 +1,5 @@
 //! Short chaos runs with real processes and real faults. Build the workspace's programs first with
-//! `cargo build --release --workspace`, or use `scripts/test`.
+//! `cargo build`, or use `scripts/test`.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -17,7 +17,7 @@ fn bin_dir() -> PathBuf {
         Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("the binary has a parent directory").to_owned();
     let bin = std::env::var_os("LECTERN_TEST_BIN").map_or(default_dir, PathBuf::from);
     let server = bin.join("lectern-server");
-    assert!(server.exists(), "{} is not built; run `cargo build --release --workspace` first", server.display());
+    assert!(server.exists(), "{} is not built; run `cargo build` first", server.display());
     bin
 }
 

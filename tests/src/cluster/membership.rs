@@ -129,7 +129,7 @@ impl Cluster {
             // The certificate can only be issued now that the node has a number.
             let hint = format!("certs node --dir certs --node {node}");
             assert!(joined.code == 1 && joined.stderr.contains(&hint), "{}", joined.stderr);
-            self.certs(&["node", "--node", &node.to_string(), "--host", &format!("{}.{node}", self.net)]);
+            super::server().certify_node(self.dir.path(), &self.net, node.into()).expect("a certificate is created");
         } else {
             let joined = joined.ok();
             assert!(joined.stdout.contains(&format!("This is now node {node} ")), "{}", joined.stdout);

@@ -1,0 +1,145 @@
+//! The demo student's 29 classmates submit work, take the quiz and ask questions. The instructor grades and answers.
+
+use std::time::Duration;
+
+use jiff::{Timestamp, ToSpan as _, Zoned};
+use serde_json::Value;
+
+use super::sample::{self, COURSE, Classmate, NONE, STUDENT, Sample, Thread};
+use super::steps::{for_each_together, together};
+use super::{Account, Demo, term};
+use crate::error::{At as _, Error, Result};
+use crate::output::say;
+use crate::program::Run as _;
+use crate::{files, wait};
+
+/// How many classmates share a thread of the launcher.
+const CLASSMATES_PER_THREAD: usize = 4;
+/// This student was ill. She has an extension and a late-work request, and her grades are not posted yet.
+const ABSENT: &str = "vera.tresnakova";
+
+pub fn play(demo: &Demo<'_>, sample: &Sample) -> Result {
+    let complete = demo.mark("class/complete");
+    // The demo of release 0.2.0 had no class. Its course stays as it is.
+    if !demo.mark("class").is_dir() || complete.exists() {
+        return Ok(());
+    }
+    say("The class is submitting its work …");
+    let class = sample::classmates();
+    let staff = demo.instructor();
+    let work_in_turn = |some: &[Classmate]| some.iter().try_for_each(|classmate| work(demo, sample, classmate));
+    let class_works = || for_each_together(class.chunks(CLASSMATES_PER_THREAD), work_in_turn);
+    together(&[&|| hold_labs(&staff, sample), &class_works])?;
+    // The warm-up closes at a whole second, which must come after the last submission.
+    together(&[&|| grade(&staff, sample, &class), &|| wait::pause(Duration::from_secs(1))])?;
+    make_requests(demo, sample, &class)?;
+    files::write(&complete, "")
+}
+
+/// Creates and grades three labs on paper in the past weeks.
+fn hold_labs(staff: &Account<'_>, sample: &Sample) -> Result {
+    for (number, title) in (1..).zip(["The interpreter", "Names and types", "Reading error messages"]) {
+        let due = format!("{} 18:00", Zoned::now().date().saturating_sub((23_i64 - 7 * number).days()));
+        staff.once(&format!("lab{number}"), || {
+            let mut create = staff.command(&["assignment", "create", &format!("{COURSE}/lab{number}")])?;
+            create.args(["--title", &format!("Lab {number}: {title}"), "--points", "5", "--type", "on-paper"]);
+            create.args(["--description", "Solve the sheet in your lab group, and show it to the teaching assistant."]);
+            create.args(["--due", &due, "--lock", &due, "--published", "true"]).run().map(drop)
+        })?;
+    }
+    staff.step("lab-grades", &["grade", "import", COURSE, &sample.path("term/lab-grades.csv"), "--all-or-nothing"])?;
+    staff.step("teams", &["team", "create", COURSE, "lab-groups"])?;
+    staff.step("draw", &["team", "draw", COURSE, "lab-groups", "3"])
+}
+
+fn work(demo: &Demo<'_>, sample: &Sample, classmate: &Classmate) -> Result {
+    let Classmate { username, hello, hw1, hw2, answers } = classmate;
+    let student = demo.classmate(username);
+    student.activate()?;
+    let submit = |step: &str, assignment: &str, names: &[String]| {
+        student.once(&format!("{username}.{step}"), || {
+            let paths = names.iter().map(|name| sample.path(&format!("term/work/{name}")));
+            student.command(&["submit", assignment])?.args(paths).run().map(drop)
+        })
+    };
+    if hello != NONE {
+        submit("hello", "cs101/hello", &[format!("hello/{hello}/hello.py")])?;
+    }
+    for (number, (minutes, change)) in (1..).zip(hw1.split(' ').filter_map(|attempt| attempt.split_once('+'))) {
+        let names = [format!("minutes/{minutes}/minutes.py"), format!("change/{change}/change.py")];
+        submit(&format!("hw1-{number}"), "cs101/hw1", &names)?;
+    }
+    if hw2 != NONE {
+        submit(
+            "hw2",
+            "cs101/hw2",
+            &["calendar_page.py", "collatz.py", "proof.md"].map(|it| format!("hw2/{hw2}/{it}")),
+        )?;
+    }
+    if answers != NONE {
+        term::take_quiz(&student, &format!("{username}."), answers)?;
+    }
+    sample::threads().iter().filter(|thread| thread.username == *username).try_for_each(|thread| ask(demo, thread))
+}
+
+fn ask(demo: &Demo<'_>, thread: &Thread) -> Result {
+    let Thread { username, assignment, option, title, question, reply } = thread;
+    let student = demo.classmate(username);
+    let saved = student.dir.join("thread.json");
+    student.once(&format!("{username}.ask"), || {
+        let about = if assignment == NONE { COURSE.into() } else { format!("{COURSE}/{assignment}") };
+        let mut ask = student.command(&["thread", "ask", &about, "--title", title, "--body", question, "--json"])?;
+        files::write(&saved, &ask.args((option != NONE).then_some(option)).run()?)
+    })?;
+    if reply == NONE {
+        return Ok(());
+    }
+    let asked: Value = serde_json::from_str(&files::read(&saved)?).at(&saved)?;
+    let name = format!("{COURSE}/{}", asked["number"]);
+    demo.instructor().step(&format!("{username}.reply"), &["thread", "reply", &name, "--body", reply])
+}
+
+/// Grades the warm-up, and posts it with the labs. Grades half of the early submissions of hw2, and leaves the rest.
+fn grade(staff: &Account<'_>, sample: &Sample, class: &[Classmate]) -> Result {
+    let folder = sample.path("term/work/hello");
+    let scores = sample.path("term/hello-grades.csv");
+    staff.step("hello-grades", &["feedback", "upload", "cs101/hello", &folder, "--scores", &scores])?;
+    let present: Vec<_> = class.iter().map(|it| it.username.as_str()).filter(|name| *name != ABSENT).collect();
+    for assignment in ["hello", "lab1", "lab2", "lab3"] {
+        let post = ["grade", "post", &format!("{COURSE}/{assignment}"), STUDENT];
+        staff.step(&format!("post-{assignment}"), &[&post[..], &present].concat())?;
+    }
+    let mark = |work: &str, count: usize, marks: &[&str]| {
+        class.iter().filter(|it| it.hw2 == work).take(count).try_for_each(|Classmate { username, .. }| {
+            staff.step(&format!("{username}.mark"), &[&["grade", "mark", "cs101/hw2", username], marks].concat())
+        })
+    };
+    mark("complete", 3, &["collatz=right", "proof=right", "calendar=right"])?;
+    let comment = "collatz=This prints the steps. Print the start too.";
+    mark("partial", 2, &["collatz=partly", "proof=partly", "calendar=partly", "--comment", comment])
+}
+
+/// Closes the warm-up, and gives the instructor an extension, a late-work request and a regrade request to look at.
+fn make_requests(demo: &Demo<'_>, sample: &Sample, class: &[Classmate]) -> Result {
+    let staff = demo.instructor();
+    let now = format!("{:.0}", Timestamp::now());
+    staff.step(
+        "extension",
+        &["extend", "set", "cs101/quiz1", "--student", ABSENT, "--due", "+12d", "--reason", "was ill"],
+    )?;
+    staff.step("close", &["assignment", "update", "cs101/hello", "--due", &now, "--lock", &now])?;
+    let absent = demo.classmate(ABSENT);
+    absent.once("late-work", || {
+        let file = sample.path("term/work/hello/right/hello.py");
+        match absent.command(&["submit", "cs101/hello", &file, "--comment", "I was ill last week.", "--json"])?.run() {
+            // A late-work request isn't a submission, so `submit` reports a failure.
+            Err(Error::Program { .. }) => Ok(()),
+            other => other.map(drop),
+        }
+    })?;
+    let body = "The task does not mention names with a blank, and my output matches the example.";
+    class.iter().find(|it| it.hello == "blanks").map_or(Ok(()), |Classmate { username, .. }| {
+        demo.classmate(username)
+            .step(&format!("{username}.regrade"), &["regrade", "request", "cs101/hello", "--body", body])
+    })
+}

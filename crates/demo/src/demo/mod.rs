@@ -1,0 +1,192 @@
+//! The demo: a cluster with the sample course, its class, a tutor and a runner.
+//!
+//! Everything is done through the programs' own commands. Finished steps leave a file in `accounts/`, so an interrupted
+//! start continues where it stopped.
+
+mod account;
+mod class;
+pub mod sample;
+mod steps;
+mod term;
+mod workers;
+
+use std::os::unix::process::CommandExt as _;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+
+pub use self::account::Account;
+use self::sample::{COURSE, INSTRUCTOR, STUDENT, Sample};
+use self::steps::together;
+pub use self::workers::stop_workers;
+use crate::cluster::Cluster;
+use crate::error::{At as _, Result, fail};
+use crate::files;
+use crate::load::{Load, STEADY_PACE};
+use crate::output::say;
+use crate::program::Run as _;
+
+/// How many classmates submit during a failover or the tour.
+pub const SUBMITTING_STUDENTS: usize = 6;
+
+/// The demo's accounts and workers on a running cluster.
+pub struct Demo<'a> {
+    pub cluster: &'a Cluster,
+    endpoints: Vec<String>,
+}
+
+impl<'a> Demo<'a> {
+    pub fn new(cluster: &'a Cluster) -> Result<Self> {
+        Ok(Self { cluster, endpoints: cluster.endpoints()? })
+    }
+
+    /// Starts the demo. With `finish_build`, the tutor starts later, when it has been built.
+    pub fn start(cluster: &'a Cluster, tls: bool, finish_build: bool) -> Result<Self> {
+        let programs = ["lectern-server", "lectern-student", "lectern-instructor"];
+        for program in programs.into_iter().chain((!finish_build).then_some("lectern-tutor")) {
+            cluster.installation.path(program)?;
+        }
+        cluster.start(3, tls)?;
+        let demo = Self::new(cluster)?;
+        demo.activate_admin()?;
+        let sample = Sample::unpack()?;
+        if !demo.mark("loaded").exists() {
+            say("Loading the sample course …");
+        }
+        together(&[
+            &|| if finish_build { demo.finish_build() } else { demo.start_tutor() },
+            &|| demo.start_runner(),
+            &|| demo.load_course(&sample).map(|()| term::play(&demo, &sample)),
+        ])?;
+        Ok(demo)
+    }
+
+    pub fn activate_admin(&self) -> Result {
+        self.admin().activate_with(|| files::read(&self.cluster.dir.join("admin-code")))
+    }
+
+    /// Loads the sample course, and signs in its instructor and one student.
+    pub fn load_course(&self, sample: &Sample) -> Result {
+        if !self.mark("loaded").exists() {
+            self.admin().command(&["course", "load", &sample.path("")])?.run()?;
+            files::create_dir(&self.mark("term"))?;
+            files::create_dir(&self.mark("class"))?;
+            files::write(&self.mark("loaded"), "")?;
+        }
+        together(&[&|| self.instructor().activate(), &|| self.student().activate()])
+    }
+
+    /// Has some classmates submit again and again.
+    pub fn start_load(&self) -> Result<Load> {
+        let sign_in = |classmate: &sample::Classmate| {
+            let account = self.classmate(&classmate.username);
+            account.activate().and_then(|()| account.sign_in())
+        };
+        let students = sample::classmates().iter().take(SUBMITTING_STUDENTS).map(sign_in).collect::<Result<_>>()?;
+        Load::start(&self.admin().sign_in()?, students, STEADY_PACE)
+    }
+
+    pub fn admin(&self) -> Account<'_> {
+        Account::new(self, "admin", "admin", "lectern-instructor")
+    }
+
+    pub fn instructor(&self) -> Account<'_> {
+        Account::new(self, "instructor", INSTRUCTOR, "lectern-instructor")
+    }
+
+    pub fn student(&self) -> Account<'_> {
+        Account::new(self, "student", STUDENT, "lectern-student")
+    }
+
+    pub fn classmate(&self, username: &str) -> Account<'_> {
+        Account::new(self, &format!("class/{username}"), username, "lectern-student")
+    }
+
+    /// Returns a path in `accounts/`.
+    fn mark(&self, name: &str) -> PathBuf {
+        self.cluster.dir.join("accounts").join(name)
+    }
+
+    fn main_accounts(&self) -> [(&str, Account<'_>); 3] {
+        [("student", self.student()), ("instructor", self.instructor()), ("admin", self.admin())]
+    }
+
+    /// Prints the addresses, the accounts and what to try.
+    pub fn describe(&self) -> Result {
+        let endpoints = self.endpoints.join(",");
+        let count = if self.endpoints.len() == 3 { "Three".into() } else { self.endpoints.len().to_string() };
+        say(format!("\n{count} nodes are running: {endpoints}"));
+        for (role, account) in self.main_accounts() {
+            say(format!("  {role:<11} {:<25} password {}", account.username, account.password()?));
+        }
+        let installation = &self.cluster.installation;
+        let hint = |option| installation.hint("demo", option, &self.cluster.dir);
+        say(format!(
+            "
+Try:
+  export LECTERN_ENDPOINTS='{endpoints}' PATH={bin}:$PATH
+  lectern-student sign-in {STUDENT}
+  lectern-student next
+  lectern-student check show {COURSE}/hw1
+  lectern-student ask {COURSE} 'What is this course about?' --tutor
+  lectern-monitor watch
+If you also use another server, keep its sign-in: give the demo a profile before you sign in.
+  lectern-student --profile demo connect {first}
+
+To see the instructor's side: {instructor}
+To kill the leader while you watch (press C): {failover}
+To stop the demo: {stop}",
+            bin = shell_words::quote(&installation.bin.to_string_lossy()),
+            first = self.endpoints[0],
+            instructor = hint("--open instructor"),
+            failover = hint("--failover"),
+            stop = hint("--stop"),
+        ));
+        Ok(())
+    }
+
+    pub fn to_json(&self) -> Result<Value> {
+        let mut accounts = json!({});
+        for (role, account) in self.main_accounts() {
+            accounts[role] = json!({ "username": account.username, "password": account.password()? });
+        }
+        Ok(json!({ "nodes": self.endpoints, "accounts": accounts, "dir": self.cluster.dir.to_string_lossy() }))
+    }
+
+    /// Replaces this process with the full-screen program of `role`.
+    pub fn open(&self, role: &str) -> Result {
+        let account = match role {
+            "student" => self.student(),
+            "instructor" => self.instructor(),
+            _ => Account::new(self, "monitor", "", "lectern-monitor"),
+        };
+        Err(account.command(&[])?.exec()).at(account.program)
+    }
+}
+
+/// Kills the running demo's leader while the class submits.
+pub fn failover(cluster: &Cluster) -> Result {
+    const DOWN: Duration = Duration::from_secs(10);
+    /// About three seconds of submissions, so that the dashboard shows their rate before and after.
+    const LEAD_IN: usize = 80;
+    if !cluster.is_running() {
+        let start = cluster.installation.hint("demo", "", &cluster.dir);
+        return fail(format!("the demo is not running; start it with {start}"));
+    }
+    let load = match Demo::new(cluster)?.start_load() {
+        Ok(load) => load,
+        // The user may have changed the accounts while trying the demo.
+        Err(error) => {
+            say(format!("note: the class can't submit: {error}"));
+            return cluster.failover(DOWN).map(drop);
+        }
+    };
+    say(format!("{SUBMITTING_STUDENTS} students keep submitting."));
+    load.await_more(LEAD_IN)?;
+    cluster.failover(DOWN)?;
+    load.await_more(LEAD_IN)?;
+    let outcome = load.finish()?;
+    say(&outcome);
+    outcome.check()
+}

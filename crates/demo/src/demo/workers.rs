@@ -1,0 +1,115 @@
+//! The demo's background programs besides the nodes: the tutor, the runner, and the rest of a first build.
+
+use std::process::Command;
+use std::time::Duration;
+
+use serde::Deserialize;
+
+use super::{Account, Demo};
+use crate::cluster::Cluster;
+use crate::daemon::Daemon;
+use crate::error::{Error, Result};
+use crate::output::say;
+use crate::program::Run as _;
+use crate::{files, wait};
+
+/// How long a worker can take to finish its work. A killed runner's tests run again after the next start.
+const STOP_GRACE: Duration = Duration::from_secs(5);
+
+fn tutor(cluster: &Cluster) -> Daemon {
+    Daemon { program: "lectern-tutor", dir: cluster.dir.join("tutor") }
+}
+
+fn runner(cluster: &Cluster) -> Daemon {
+    Daemon { program: "lectern-runner", dir: cluster.dir.join("runner") }
+}
+
+fn build(cluster: &Cluster) -> Daemon {
+    Daemon { program: "--start-tutor", dir: cluster.dir.join("build") }
+}
+
+/// Stops the workers. The build goes first, because it starts the tutor.
+pub fn stop_workers(cluster: &Cluster) -> Result {
+    [build(cluster), runner(cluster), tutor(cluster)].iter().try_for_each(|worker| worker.stop(STOP_GRACE))
+}
+
+impl Demo<'_> {
+    /// Has `scripts/demo` build the remaining programs in the background, and then start the tutor.
+    pub(super) fn finish_build(&self) -> Result {
+        let build = build(self.cluster);
+        if !build.is_running() {
+            let script = self.cluster.installation.checkout.clone().unwrap_or_default().join("scripts/demo");
+            build.start(Command::new(script).args(["--start-tutor", "--dir"]).arg(build.dir.join("..")))?;
+            build.lower_priority();
+        }
+        say(format!("The PDF reader, the tutor and the monitor are still being built: see {}.", build.log().display()));
+        Ok(())
+    }
+
+    pub fn start_tutor(&self) -> Result {
+        #[derive(Deserialize)]
+        struct Created {
+            token: String,
+        }
+        let tutor = tutor(self.cluster);
+        let _lock = wait::until("another start of the tutor", || Ok(files::lock(&self.cluster.dir, "tutor", "").ok()))?;
+        tutor.stop(STOP_GRACE)?;
+        let token = tutor.dir.join("token");
+        if !token.exists() {
+            let account = self.create_account("tutor", "Tutor")?;
+            account.activate()?;
+            let created: Created = account.command(&["token", "create", "tutor", "--days", "365"])?.json()?;
+            files::write(&token, &created.token)?;
+        }
+        let config = tutor.dir.join("tutor.toml");
+        let nodes = self.endpoints.clone();
+        let settings = toml::toml! {
+            nodes = nodes
+            token_file = "token"
+            listen = "127.0.0.1:0"
+            data_dir = "index"
+
+            [ollama]
+            require_test = false
+        };
+        files::write(&config, &settings.to_string())?;
+        tutor.start(self.cluster.installation.command(tutor.program)?.args(["run", "--config"]).arg(config))
+    }
+
+    /// Starts a runner if this machine can run students' programs. Otherwise says what is missing.
+    pub(super) fn start_runner(&self) -> Result {
+        let runner = runner(self.cluster);
+        runner.stop(STOP_GRACE)?;
+        let command = || self.cluster.installation.command(runner.program);
+        if let Err(error) = command().and_then(|mut command| command.arg("check").run()) {
+            let text = if let Error::Program { message, .. } = error { message } else { error.to_string() };
+            let problem = text.lines().find_map(|line| line.strip_prefix("✗ ")).unwrap_or(&text);
+            say(format!("Students' programs are not tested: {problem}"));
+            return Ok(());
+        }
+        let config = files::create_dir(&runner.dir)?.join("runner.toml");
+        if !runner.dir.join("token").exists() {
+            let code = self.create_account("runner", "Runner")?.new_code()?;
+            command()?.args(["connect", &self.endpoints[0], "runner", "--config"]).arg(&config).run_with(&code)?;
+        }
+        runner.start(command()?.args(["serve", "--config"]).arg(config))?;
+        // The class submits 38 programs at once. Testing them must not delay the first screen.
+        runner.lower_priority();
+        Ok(())
+    }
+
+    /// Creates a worker's account, unless it exists. `username` is also the name of its right.
+    fn create_account(&self, username: &str, name: &str) -> Result<Account<'_>> {
+        let admin = self.admin();
+        let create = || {
+            let right = format!("--{username}");
+            let existing = admin.command(&["account", "show", username])?.run();
+            existing.or_else(|_| admin.command(&["account", "create", username, "--name", name, &right])?.run())
+        };
+        // A new cluster refuses this until it has raised its feature level.
+        if wait::within(Duration::from_secs(30), || Ok(create().ok()))?.is_none() {
+            create()?;
+        }
+        Ok(Account::new(self, username, username, "lectern-instructor"))
+    }
+}

@@ -1,0 +1,11 @@
+//! `cargo test` builds a package's programs only if it has an integration test. The end-to-end tests need them.
+
+#[test]
+fn program_prints_its_version() {
+    let output = std::process::Command::new(env!("CARGO_BIN_EXE_lectern-monitor"))
+        .arg("--version")
+        .env_clear()
+        .output()
+        .unwrap();
+    assert_eq!(String::from_utf8_lossy(&output.stdout), concat!("lectern-monitor ", env!("CARGO_PKG_VERSION"), "\n"));
+}
