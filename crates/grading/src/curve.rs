@@ -35,11 +35,16 @@ pub const CENT: i64 = POINT / 100;
 impl Curve {
     /// Returns the curved scores in input order. Returns `None` if the rule is a scaling rule and all scores are 0.
     pub fn apply(&self, scores: &[i64]) -> Option<Vec<i64>> {
-        let count = i128::try_from(scores.len()).ok()?;
+        self.apply_as_for(scores, scores)
+    }
+
+    /// Like [`apply`](Self::apply), but takes the highest score and the mean from `class`.
+    pub fn apply_as_for(&self, class: &[i64], scores: &[i64]) -> Option<Vec<i64>> {
+        let count = i128::try_from(class.len()).ok()?;
         let scale = match self.rule {
-            Rule::Highest(target) => Some((i128::from(target), i128::from(*scores.iter().max()?))),
+            Rule::Highest(target) => Some((i128::from(target), i128::from(*class.iter().max()?))),
             Rule::Mean(target) => {
-                Some((i128::from(target) * count, scores.iter().map(|score| i128::from(*score)).sum()))
+                Some((i128::from(target) * count, class.iter().map(|score| i128::from(*score)).sum()))
             }
             Rule::Add(_) | Rule::AtLeast(_) => None,
         };

@@ -95,8 +95,10 @@ pub enum Selection {
     FirstBest,
     /// The last attempt.
     Last,
-    /// The last attempt counts, but its score is the mean of all attempts' results.
+    /// The last attempt counts, but its score is the mean of all attempts' results. Each pays for its own lateness.
     Mean,
+    /// Like `Mean`, but the whole mean pays for the last attempt's lateness. Used at cluster feature level 10.
+    MeanAsLast,
 }
 
 /// The origin of a score.
@@ -263,13 +265,33 @@ impl Work {
     /// Reverses the late deduction for the attempt in `score`. Returns the lowest entered score, up to `max`, that
     /// leaves exactly `points` after the deduction.
     pub fn entered_for(&self, score: &Score, points: i64, max: i64) -> Option<i64> {
-        let left = |entered: i64| entered - self.price(&Score { entered, ..*score }).deducted;
+        let left = |entered: i64| entered - self.deduction(&Score { entered, ..*score });
         let (mut low, mut high) = (points, max);
         while low < high {
             let middle = low + (high - low) / 2;
             if left(middle) < points { low = middle + 1 } else { high = middle }
         }
         (left(low) == points).then_some(low)
+    }
+
+    /// Returns what the current late rule deducts from `score.entered`.
+    pub fn deduction(&self, score: &Score) -> i64 {
+        if !self.prices_each_attempt(score.source) {
+            return self.price(score).deducted;
+        }
+        let left = self.mean(|it, entered| {
+            let units = self.own_units(it, score.units);
+            entered - self.price(&Score { attempt: it.number, entered, waived: it.waived, units, ..*score }).deducted
+        });
+        left.map_or(0, |left| (score.entered - left).max(0))
+    }
+
+    fn is_averaged(&self) -> bool {
+        matches!(self.selection, Selection::Mean | Selection::MeanAsLast)
+    }
+
+    fn prices_each_attempt(&self, source: Source) -> bool {
+        self.selection == Selection::Mean && source == Source::Quiz
     }
 
     fn is_late_by(&self, attempt: &Attempt, due_ms: Option<i64>) -> bool {
@@ -285,8 +307,17 @@ impl Work {
         due_ms.map_or(0, |due_ms| self.rule.late_ms(due_ms, attempt.submitted_ms))
     }
 
-    /// Returns how many of the `available` allowance units, such as late days, an attempt would spend.
+    /// Returns how many of the `available` allowance units, such as late days, an attempt would spend. In a mean, the
+    /// same units cover all attempts.
     fn units(&self, attempt: &Attempt, available: u32) -> u32 {
+        if self.selection != Selection::Mean || self.given.is_some() {
+            return self.own_units(attempt, available);
+        }
+        let averaged = self.attempts.iter().filter(|it| it.number <= attempt.number && it.result.is_some());
+        averaged.map(|it| self.own_units(it, available)).max().unwrap_or(0)
+    }
+
+    fn own_units(&self, attempt: &Attempt, available: u32) -> u32 {
         let given = self.given.filter(|given| given.attempt == attempt.number);
         if given.map_or(attempt.waived, |given| given.waived) {
             return 0;
@@ -335,7 +366,9 @@ impl Work {
             (Selection::Best | Selection::FirstBest, _) if with_results().next().is_some() => {
                 return with_results().collect();
             }
-            (Selection::Last | Selection::Mean, _) => self.attempts.iter().max_by_key(|attempt| attempt.number),
+            (Selection::Last | Selection::Mean | Selection::MeanAsLast, _) => {
+                self.attempts.iter().max_by_key(|attempt| attempt.number)
+            }
             _ => None,
         };
         only.or_else(|| self.latest_on_time()).into_iter().collect()
@@ -400,25 +433,28 @@ impl Work {
             return self.given.or(self.missing.map(missing));
         };
         let of_counted = |source, raw| Given { source, attempt: counted.number, raw, waived: counted.waived };
-        let result = if self.selection == Selection::Mean { self.mean() } else { counted.result };
+        let result = if self.is_averaged() { self.mean(|_, entered| entered).map(Raw::Points) } else { counted.result };
         let result = self.results.zip(result).map(|(source, raw)| of_counted(source, raw));
         let submitted = self.points_for_submitting.then(|| of_counted(Source::Submitting, Raw::Points(self.possible)));
         by_person.or(result).or(self.given).or(submitted)
     }
 
-    /// Returns the mean of all results, rounded half up.
-    fn mean(&self) -> Option<Raw> {
-        let results = self.attempts.iter().filter_map(|attempt| attempt.result);
-        let (sum, count) = results.fold((0, 0), |(sum, count), raw| (sum + raw.points(self.possible), count + 1));
-        points::share(sum, count, 1).map(Raw::Points)
+    /// Returns the mean of `value` over the attempts that have a result, rounded half up. `value` gets each attempt and
+    /// the points of its result.
+    fn mean(&self, value: impl Fn(&Attempt, i64) -> i64) -> Option<i64> {
+        let values = self.attempts.iter().filter_map(|it| Some(value(it, it.result?.points(self.possible))));
+        let (sum, count) = values.fold((0, 0), |(sum, count), value| (sum + value, count + 1));
+        points::share(sum, count, 1)
     }
 
     /// Applies the late deduction to a score. `units` are the allowance units spent on this assignment. They reduce the
     /// deduction even if the scored attempt isn't the attempt that counts.
     fn score(&self, Given { source, attempt, raw, waived }: Given, units: u32) -> Score {
         let units = self.attempt(attempt).map_or(0, |attempt| self.units(attempt, units));
+        let pays = |it: &Attempt| it.result.is_some() && !it.waived && self.is_late(it);
+        let waived = waived && !(self.prices_each_attempt(source) && self.attempts.iter().any(pays));
         let score = Score { source, attempt, entered: raw.points(self.possible), deducted: 0, waived, units };
-        Score { deducted: self.price(&score).deducted, ..score }
+        Score { deducted: self.deduction(&score), ..score }
     }
 
     fn price(&self, score: &Score) -> Price {

@@ -12,6 +12,7 @@ use crate::access::context::{Context, Event, Tx};
 use crate::access::gate;
 use crate::handlers;
 use crate::requests::checks;
+use crate::requests::recalculation::catch_up;
 use crate::rules::recorded_texts::Encoded;
 use crate::rules::{idempotency, mail, settle};
 use crate::store::ids::IdSource;
@@ -139,7 +140,7 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         recalculations: Vec::new(),
         store: &mut *store,
     };
-    let handled = handle(&mut tx, body).and_then(|response| {
+    let handled = catch_up::before_command(&mut tx, body).and_then(|()| handle(&mut tx, body)).and_then(|response| {
         settle::batches::start(&mut tx, consent::allows_lowering(body))?;
         mail::mark(&mut tx)?;
         Ok(response)

@@ -11,7 +11,7 @@ use crate::late_rule::{self, Limit};
 pub fn explain(work: &Work, outcome: &Outcome, unfrozen: Option<Score>) -> Vec<ScoreStep> {
     let Some(score) = outcome.score else { return Vec::new() };
     let mut steps = Vec::new();
-    if work.attempts.len() > 1 && work.selection != Selection::Mean {
+    if work.attempts.len() > 1 && !work.is_averaged() {
         let because = reason(work, outcome).into();
         steps.push(ScoreStep { count: outcome.counted, because, ..step(ScoreStepKind::Attempt) });
     }
@@ -57,8 +57,9 @@ fn source(work: &Work, score: &Score) -> ScoreStep {
         Source::Submitting => ScoreStepKind::Submitted,
         Source::Missing => ScoreStepKind::Missing,
     };
-    let is_mean = score.source == Source::Quiz && work.selection == Selection::Mean;
-    let count = if is_mean { u32::try_from(work.attempts.len()).unwrap_or(u32::MAX) } else { 0 };
+    let is_mean = score.source == Source::Quiz && work.is_averaged();
+    let results = work.attempts.iter().filter(|attempt| attempt.result.is_some()).count();
+    let count = if is_mean { u32::try_from(results).unwrap_or(u32::MAX) } else { 0 };
     ScoreStep { points: score.entered, count, ..step(kind) }
 }
 
@@ -79,7 +80,7 @@ fn lateness(work: &Work, score: &Score) -> Vec<ScoreStep> {
 
 fn deduction(work: &Work, score: &Score) -> ScoreStep {
     let amount = ScoreStep { points: score.deducted, ..step(ScoreStepKind::Deducted) };
-    if work.frozen.is_some() {
+    if work.frozen.is_some() || (work.prices_each_attempt(score.source) && work.attempts.len() > 1) {
         return amount;
     }
     let price = work.price(score);

@@ -8,7 +8,7 @@ use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::access::sections;
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{audience, dates, team_dates};
+use crate::records::{absence, audience, dates, team_dates};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
@@ -80,10 +80,11 @@ pub(crate) fn inherited(
     let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
     let Some(enrollment) = enrollment else { return Ok(OverrideSettings::default()) };
     let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
-    // If changing section would have made the work overdue at once, the student keeps the former section's deadlines.
+    let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
     for former in enrollment.former_sections.iter().rev() {
         // Dates that the staff set after the student moved always apply, even if those dates had already passed.
-        let mut set_at_ms = assignment.dates_moved_at_ms.max(Some(assignment.created_at_ms));
+        let mut set_at_ms =
+            assignment.dates_moved_at_ms.filter(|_| !former.keeps_dates).max(Some(assignment.created_at_ms));
         for id in sections::ids(&enrollment) {
             let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
             set_at_ms = set_at_ms.max(record.and_then(|record| record.dates_moved_at_ms));
@@ -92,10 +93,16 @@ pub(crate) fn inherited(
             break;
         }
         let theirs = of_sections(store, assignment, former.section_ids.iter())?;
-        let is_overdue = |it: &OverrideSettings| {
-            dates::configured_due_and_lock(assignment, it).0.is_some_and(|due| due < former.until_ms)
+        let passed_due = |it: &OverrideSettings| {
+            dates::configured_due_and_lock(assignment, it).0.filter(|due| *due < former.until_ms)
         };
-        if is_overdue(&current) && !is_overdue(&theirs) {
+        let keeps_dates = match passed_due(&theirs).map(|due| due.max(published_at_ms)) {
+            // The work fell due in the former section, so moving neither forgives lateness nor adds to it.
+            Some(due) => former.keeps_dates && due <= former.until_ms && !absence::was_away(&enrollment, due),
+            // Moving must not make the work overdue at once.
+            None => passed_due(&current).is_some(),
+        };
+        if keeps_dates {
             current = OverrideSettings { due: theirs.due, lock: theirs.lock, ..current };
         }
     }

@@ -8,13 +8,14 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::Ledger;
+use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, effective_attempt, file, lateness, marking, submission};
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
-use crate::store::{Store, StoreExt, StoreResult, limits, lookup, validate};
+use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
 /// Returns a student's grade, whether or not it is posted.
 pub(crate) fn grade(store: &dyn Store, assignment_id: &str, user_id: &str) -> Result<Option<GradeRecord>> {
@@ -91,20 +92,22 @@ pub(crate) fn changed_by(record: &GradeRecord) -> &str {
 
 /// Returns whether the assignment's checker gave this grade and no person has changed it since.
 pub(crate) fn is_by_checker(record: &GradeRecord) -> bool {
-    let is_derived = record.by_rubric || record.restored_revision.is_some();
-    let is_changed = !record.adjusted_by_user_id.is_empty() && !is_derived;
-    !record.automatic && record.grader_user_id.is_empty() && !is_changed
+    matches!(Origin::of(record), Origin::Tests | Origin::RubricByTests)
 }
 
 /// Returns whether a grade was set without a person's involvement. A checker result may replace such a grade.
 pub(crate) fn is_machine_graded(record: &GradeRecord) -> bool {
-    record.automatic || is_by_checker(record)
+    !Origin::of(record).is_person()
 }
 
-/// Returns whether a person typed the score as a number. Such a score isn't rescaled automatically when the
-/// assignment's points change.
-pub(crate) fn is_typed(record: &GradeRecord) -> bool {
-    !is_machine_graded(record) && !record.by_rubric
+/// Returns whether the score is a plain number, because a person typed it or its rubric was removed. Such a score isn't
+/// rescaled automatically when the assignment's points change.
+pub(crate) fn is_typed(store: &dyn Store, assignment: &AssignmentRecord, record: &GradeRecord) -> StoreResult<bool> {
+    Ok(if record.by_rubric {
+        !assignment.rubric && levels::has_score_causes(store)?
+    } else {
+        Origin::of(record) == Origin::Typed
+    })
 }
 
 /// Returns whether a grade is recalculated under the current grading rules. This is false for frozen grades, and for

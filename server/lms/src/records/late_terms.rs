@@ -20,7 +20,7 @@ use crate::store::words::because;
 use crate::store::{Store, StoreResult, levels, lookup};
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.
-fn submitters(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<String>> {
+pub(crate) fn submitters(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<String>> {
     let mut ids = vec![user_id.to_owned()];
     for id in team::member_ids(store, &assignment.assignment_id, user_id)? {
         if id != user_id && team::enrollment_matches(store, &assignment.course_id, &id, enrollment::is_current_student)?

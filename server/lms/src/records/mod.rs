@@ -1,5 +1,6 @@
 //! Read-only access to stored records and values derived from them, with one module per subject.
 
+pub(crate) mod absence;
 pub(crate) mod account;
 pub(crate) mod admission;
 pub(crate) mod allowances;
@@ -35,6 +36,7 @@ pub(crate) mod link;
 pub(crate) mod mail;
 pub(crate) mod marking;
 pub mod mastery;
+pub(crate) mod origin;
 pub(crate) mod policy;
 pub(crate) mod queue;
 pub(crate) mod quizzes;

@@ -15,9 +15,21 @@ pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> Sto
     if !store.prefix(tables::Recalculations, &key1(course_id), None, Order::Ascending, 1)?.is_empty() {
         return Ok(true);
     }
+    Ok(next_job(store, course_id, now_ms, Order::Descending)?.is_some())
+}
+
+/// Returns the first job in `order` that is due and changes the course's grades, with its key in the schedule.
+pub(crate) fn next_job(
+    store: &dyn Store,
+    course_id: &str,
+    now_ms: i64,
+    order: Order,
+) -> StoreResult<Option<(Vec<u8>, ScheduleRecord)>> {
     let until = key1(now_ms.saturating_add(1));
-    for (_, bytes) in store.range(Table::Schedule, &[], Some(&until), Order::Descending, MAX_JOBS)? {
-        let of_job = match decode::<ScheduleRecord>(Table::Schedule, &bytes)?.what {
+    for (key, bytes) in store.range(Table::Schedule, &[], Some(&until), order, MAX_JOBS)? {
+        let record: ScheduleRecord = decode(Table::Schedule, &bytes)?;
+        let of_job = match record.what.clone() {
+            Some(What::Recalculation(job)) => job.course_id,
             Some(What::Recheck(job)) => job.course_id,
             Some(What::Regrade(job)) => job.course_id,
             Some(What::Rescore(job)) => job.course_id,
@@ -26,8 +38,8 @@ pub(crate) fn is_pending(store: &dyn Store, course_id: &str, now_ms: i64) -> Sto
             _ => continue,
         };
         if of_job == course_id {
-            return Ok(true);
+            return Ok(Some((key, record)));
         }
     }
-    Ok(false)
+    Ok(None)
 }

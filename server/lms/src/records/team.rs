@@ -15,7 +15,7 @@ use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, names};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup};
 
 /// Returns a course's team sets, oldest first.
 pub(crate) fn sets(store: &dyn Store, course_id: &str) -> StoreResult<Vec<TeamSetRecord>> {
@@ -217,11 +217,21 @@ pub(crate) fn co_submitters(
     Ok(others)
 }
 
+/// Returns the members of all teams that this student has submitted the assignment with.
+pub(crate) fn co_authors(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
+    if set_of(store, assignment_id)?.is_none() {
+        return Ok(BTreeSet::new());
+    }
+    let prefix = key2(assignment_id, user_id);
+    let attempts = store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+    Ok(attempts.into_iter().flat_map(|(_, attempt)| attempt.member_user_ids).collect())
+}
+
 /// Returns the other team members who get the same grade when this student's attempt is graded.
 ///
 /// A member is included if all of these hold:
 /// - They have no individual grade.
-/// - They are still in the course, and visible to the grader.
+/// - They are visible to the grader. If they have left the course, they took part in the attempt.
 /// - Their current grade is for this attempt, or the same submission counts for both students.
 pub(crate) fn graded_with(
     store: &dyn Store,
@@ -235,7 +245,8 @@ pub(crate) fn graded_with(
         let theirs = grade::grade(store, assignment_id, &other)?;
         let has_own = theirs.as_ref().is_some_and(|grade| grade.own);
         let is_for_attempt = theirs.is_some_and(|grade| grade.attempt == attempt);
-        let graded = enrollment_matches(store, &assignment.course_id, &other, enrollment::is_graded_student)?;
+        let graded = (attempt > 0 && levels::has_score_causes(store)?)
+            || enrollment_matches(store, &assignment.course_id, &other, enrollment::is_graded_student)?;
         if !has_own
             && graded
             && (is_for_attempt || same_submission_counts(store, assignment_id, user_id, &other)?)

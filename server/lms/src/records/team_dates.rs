@@ -1,6 +1,6 @@
 //! Dates for team assignments. If one member gets later dates or extra attempts, the whole team gets them.
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, SubmissionRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::records::dates::{self, EffectiveDates};
@@ -38,6 +38,23 @@ impl Dates {
     pub(crate) fn for_submission(&self, team_id: &str) -> &EffectiveDates {
         if team_id == self.team_id { &self.of_team } else { &self.own }
     }
+}
+
+/// Extends `due_ms` by the extensions of the students who made `submission` together, even if their team has changed
+/// since. `None` means that there is no due date.
+pub(crate) fn due_with_authors(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    submission: &SubmissionRecord,
+    mut due_ms: Option<i64>,
+) -> StoreResult<Option<i64>> {
+    for author in submission.member_user_ids.iter().filter(|_| submission.late && assignment.overrides > 0) {
+        let theirs =
+            dates::with_override(store, course, assignment, &extension::of_student(store, assignment, author)?)?;
+        due_ms = due_ms.zip(theirs.due_at_ms).map(|(one, other)| one.max(other));
+    }
+    Ok(due_ms)
 }
 
 /// Merges a student's extension with their team members' extensions, taking the most generous dates and the most extra

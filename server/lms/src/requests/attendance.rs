@@ -18,7 +18,9 @@ use crate::access::{enrollment, sections};
 use crate::records::assignment::points_possible;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, audience, dates, effective_attempt, extension, grade, late_terms};
+use crate::rules::checks::scores;
 use crate::rules::grading::{self, NewGrade};
+use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, settle};
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -200,10 +202,11 @@ fn record(
         may_post: true,
         action: "grade.attendance",
         reason: &reason,
+        cause: Cause::Grader,
     };
     let entered = grading::enter(tx, &access.course, assignment, &student, new_grade, before.as_ref())?;
     let marked = GradeRecord { check_in: Some(mark), ..entered.clone() };
-    settle::put_grade(tx, assignment, Some(&entered), &marked)?;
+    settle::put_grade(tx, assignment, Some(&entered), &marked, Cause::Details)?;
     counts::set_needs_grading(tx, assignment, user_id, false)?;
     notify_all_staff(tx, assignment);
     Ok(marked)
@@ -217,8 +220,9 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
         let username = lookup::person(&*tx.store, user_id)?.username;
         return refuse(because::grade_is_not_attendance(&username, &assignment.slug));
     }
-    settle::remove_grade(tx, assignment, user_id, Some(&before))?;
-    settle::work_changed(tx, assignment, user_id, true)?;
+    settle::remove_grade(tx, assignment, user_id, Some(&before), Cause::Grader)?;
+    settle::work_changed(tx, assignment, user_id, Cause::Grader)?;
+    scores::restore_grade(tx, &access.course, assignment, user_id)?;
     let entry = audit::Entry {
         course_id: &assignment.course_id,
         action: "grade.attendance",

@@ -23,7 +23,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment::{self, sections};
 use crate::access::sections;
 use crate::records::quizzes::quiz;
-use crate::records::{account, assignment, audience};
+use crate::records::{absence, account, assignment, audience};
 use crate::rules::audit::{self, Entry};
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, unknown_fields};
@@ -222,14 +222,19 @@ pub(crate) fn write_record(
     if before == Some(after) {
         return Ok(());
     }
-    let (back_at_ms, former_sections) = (returned_at_ms(tx, before, after), former_sections(tx, before, after));
-    let after = &EnrollmentRecord { back_at_ms, former_sections, ..after.clone() };
     let course_key = key1(&after.course_id);
     let mut course: CourseRecord =
         tx.store.record(tables::Courses, &course_key)?.ok_or_else(|| StoreError::Damaged {
             table: Table::Courses,
             problem: format!("no course {} for an enrolment", after.course_id),
         })?;
+    let tracked = before.filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES);
+    let after = &EnrollmentRecord {
+        back_at_ms: returned_at_ms(tx, before, after),
+        former_sections: former_sections(tx, &course, before, after),
+        absences: tracked.map(|before| absence::after_change(before, after, tx.now_ms())).unwrap_or_default(),
+        ..after.clone()
+    };
     match (before.is_some_and(enrollment::is_current_student), enrollment::is_current_student(after)) {
         (false, true) => course.student_count += 1,
         (true, false) => course.student_count = course.student_count.saturating_sub(1),
@@ -247,16 +252,21 @@ pub(crate) fn write_record(
 /// to `after`, if there is one.
 fn former_sections(
     tx: &Tx<'_, '_>,
+    course: &CourseRecord,
     before: Option<&EnrollmentRecord>,
     after: &EnrollmentRecord,
 ) -> Vec<FormerSectionsRecord> {
     const KEPT: usize = 8;
     let Some(before) = before else { return Vec::new() };
     let mut changes = before.former_sections.clone();
-    let is_moved = enrollment::is_current_student(before) && sections_differ(before, after);
+    let has_history = tx.context.feature_level >= levels::SCORE_CAUSES && before.r#type() == EnrollmentType::Student;
+    let is_moved = (has_history || enrollment::is_current_student(before)) && sections_differ(before, after);
     if is_moved && tx.context.feature_level >= levels::DERIVED_GRADES {
         let section_ids = [&before.section_id].into_iter().chain(&before.more_section_ids).cloned().collect();
-        changes.push(FormerSectionsRecord { section_ids, until_ms: tx.now_ms() });
+        // Placing a student in their first section, or in one more, completes the roster and is not a move.
+        let is_left = |id: &String| *id != course.default_section_id && !sections::contains(after, id);
+        let keeps_dates = has_history && sections::ids(before).any(is_left);
+        changes.push(FormerSectionsRecord { section_ids, until_ms: tx.now_ms(), keeps_dates });
     }
     changes.split_off(changes.len().saturating_sub(KEPT))
 }

@@ -11,14 +11,16 @@ use lectern_proto::v1::{self, FileDeclaration, FileRef};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::section_view::SectionView;
-use crate::records::{anonymous, file, grade};
+use crate::records::{anonymous, file, grade, team};
 use crate::requests::{grades, uploads};
+use crate::rules::feedback::Feedback;
+use crate::rules::settle::Cause;
 use crate::rules::{preview, settle, stored_files};
 use crate::store::keys::key1;
 use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
-use crate::store::{StoreError, StoreExt, limits, lookup};
+use crate::store::{StoreError, StoreExt, levels, limits, lookup, validate};
 
 /// Whether the feedback files have been uploaded or, in a preview, only declared.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,17 +98,16 @@ fn apply_row(
     let feedback = feedback.unwrap_or_default();
     let current_files = before.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
     let keeps_files = !row.replace_files || same_files(&row.files, current_files);
-    let same_grade = record.as_ref().is_some_and(|record| {
-        record.entered_score == score
-            && record.feedback == feedback
-            && record.attempt == row.attempt
-            && !record.automatic
+    let keeps_origin = tx.context.feature_level >= levels::SCORE_CAUSES;
+    let same_score = record.as_ref().filter(|record| {
+        let is_repeated = record.entered_score == score && record.attempt == row.attempt;
+        if keeps_origin { is_repeated || row.score.is_none() } else { is_repeated && !record.automatic }
     });
-    if same_grade && keeps_files {
+    if keeps_files && same_score.is_some_and(|record| record.feedback == feedback) {
         return Ok(v1::FeedbackChange { student: Some(shown), after: before.clone(), before, changed: false });
     }
     // A waived late deduction applies to one attempt, and doesn't carry over to later ones.
-    let waive_late = record.is_some_and(|record| record.late_waived && record.attempt == row.attempt);
+    let waive_late = record.as_ref().is_some_and(|record| record.late_waived && record.attempt == row.attempt);
     let grade = v1::SetGradeRequest {
         course: access.course.course_id.clone(),
         assignment: assignment.assignment_id.clone(),
@@ -120,7 +121,19 @@ fn apply_row(
         // The feedback folder has a row for each team member, so don't apply this grade to the whole team.
         only_this_student: tx.store.contains(tables::TeamAssignments, &key1(&assignment.assignment_id))?,
     };
-    let mut after = grades::set_grade(tx, &grade)?.grade;
+    let mut after = if let Some(record) = same_score.filter(|_| keeps_origin) {
+        validate::body("feedback", &grade.feedback, limits::BODY_BYTES)?;
+        let reason = validate::optional_line("reason", &request.reason)?;
+        grade::check_revision(tx.store, row.base_revision, Some(record))?;
+        let feedback =
+            Feedback { course: &access.course, assignment, student: &student, text: &grade.feedback, reason: &reason };
+        let saved = feedback.save(tx, record)?;
+        Some(grade::to_proto(tx.store, assignment, &saved)?)
+    } else {
+        let after = grades::set_grade(tx, &grade)?.grade;
+        let is_shared = keeps_origin && share_if_equal(tx, assignment, &student.user_id)?;
+        after.map(|after| v1::Grade { own: after.own && !is_shared, ..after })
+    };
     if let Some(after) = after.as_mut().filter(|_| !keeps_files) {
         after.feedback_files = match file_state {
             FileState::Uploaded => replace_files(tx, assignment, &student.user_id, row)?,
@@ -128,6 +141,26 @@ fn apply_row(
         };
     }
     Ok(v1::FeedbackChange { student: Some(shown), before, after, changed: true })
+}
+
+/// Makes a student's new grade the team's grade if all members now have the same score, so that a regrade reaches them
+/// all. Returns true if it did.
+fn share_if_equal(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<bool> {
+    let assignment_id = &assignment.assignment_id;
+    let Some(own) = grade::grade(tx.store, assignment_id, user_id)? else { return Ok(false) };
+    let mut grades = Vec::new();
+    for other in team::co_submitters(tx.store, assignment_id, user_id, own.attempt)? {
+        match grade::grade(tx.store, assignment_id, &other)? {
+            Some(theirs) if (theirs.attempt, theirs.entered_score) == (own.attempt, own.entered_score) => {
+                grades.push(theirs)
+            }
+            _ => return Ok(false),
+        }
+    }
+    for before in grades.iter().chain([&own]).filter(|it| it.own && it.grader_user_id == own.grader_user_id) {
+        settle::put_grade(tx, assignment, Some(before), &GradeRecord { own: false, ..before.clone() }, Cause::Details)?;
+    }
+    Ok(true)
 }
 
 /// Returns true if both lists have the same file names and digests, in any order.
@@ -169,7 +202,13 @@ fn replace_files(
     }
     let feedback_file_ids: Vec<String> = new_files.into_iter().map(|file| file.file_id).collect();
     let refs = file::file_refs(tx.store, &feedback_file_ids)?;
-    settle::put_grade(tx, assignment, Some(&record), &GradeRecord { feedback_file_ids, ..record.clone() })?;
+    settle::put_grade(
+        tx,
+        assignment,
+        Some(&record),
+        &GradeRecord { feedback_file_ids, ..record.clone() },
+        Cause::Details,
+    )?;
     Ok(refs)
 }
 

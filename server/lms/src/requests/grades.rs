@@ -25,7 +25,8 @@ use crate::access::context::{Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, group, late_terms, late_work, lateness};
-use crate::rules::{grading, settle, team_work};
+use crate::rules::settle;
+use crate::rules::team_grades::TeamGrade;
 use crate::store::hex::to_hex;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -48,13 +49,13 @@ pub(crate) fn set_grade_with_reason(
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
     let graded = [(&assignment, student.user_id.as_str())];
     late_terms::require_graded_retakes_paid(&*tx.store, &assignment.course_id, graded.into_iter())?;
-    let record = grading::set_one_grade(tx, &access, &assignment, &student, request, reason)?;
-    let also = if request.only_this_student {
-        Vec::new()
-    } else {
-        team_work::grade_teammates(tx, &access, &assignment, &record, request, reason)?
-    };
-    let (also, mut also_scores): (Vec<_>, Vec<_>) = also.into_iter().unzip();
+    let (record, others) =
+        TeamGrade { access: &access, assignment: &assignment, request, reason, limit: None }.set(tx, &student)?;
+    let mut also = Vec::new();
+    for other in &others {
+        also.push(anonymous::person(&tx.view(), &assignment, &other.user_id)?);
+    }
+    let mut also_scores: Vec<i64> = others.iter().map(grade::score).collect();
     if !settle::is_active(&*tx.store)? {
         // Responses are stored in the replicated state, so leave out this field as older nodes do.
         also_scores.clear();

@@ -1,5 +1,6 @@
 //! Recalculates grades on request, and explains how scores came about. `recalculation/preview.rs` previews changes.
 
+pub(crate) mod catch_up;
 mod preview;
 
 use std::collections::BTreeSet;

@@ -30,7 +30,8 @@ use crate::access::sections;
 use crate::records::{anonymous, assignment, dates, grade, team};
 use crate::requests::{grades, rubrics, threads};
 use crate::rules::quizzes::exams;
-use crate::rules::{audit, grading, settle};
+use crate::rules::team_grades::TeamGrade;
+use crate::rules::{audit, settle};
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{Value, because, names, trail};
@@ -247,21 +248,13 @@ fn set_score(
     else {
         return grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop);
     };
-    // Grade each member separately. Otherwise, a teammate with a smaller late deduction would end up with more than the
-    // granted score.
+    // The score was raised to make up for the requester's deduction. That must not become extra credit for a teammate
+    // with a smaller one. Feature level 10 gives no teammate more than the requester.
+    let full_marks =
+        if tx.context.feature_level >= levels::SCORE_CAUSES { assignment::points_possible(assignment) } else { 0 };
+    let limit = Some(limit.max(full_marks));
     let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
-    grading::set_one_grade(tx, access, assignment, &student, &request, Some(&reason))?;
-    for user_id in team::graded_with(&*tx.store, access, assignment, &student.user_id, request.attempt)? {
-        let base_revision = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.map_or(0, |it| it.revision);
-        let (attempt, late_waived) = (request.attempt, request.waive_late);
-        let theirs = GradeRecord { user_id: user_id.clone(), attempt, late_waived, ..GradeRecord::default() };
-        let highest = settle::score_before_deduction(&tx.view(), &access.course, assignment, &theirs, limit)?;
-        let request =
-            v1::SetGradeRequest { score: score.min(highest.unwrap_or(score)), base_revision, ..request.clone() };
-        let teammate = anonymous::student_by_id(&tx.view(), access, assignment, &user_id)?;
-        grading::set_one_grade(tx, access, assignment, &teammate, &request, Some(&reason))?;
-    }
-    Ok(())
+    TeamGrade { access, assignment, request: &request, reason: Some(&reason), limit }.set(tx, &student).map(drop)
 }
 
 /// Returns the raw score to enter so that the result after the late deduction equals `score`. Also returns whether to

@@ -15,7 +15,9 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::allowances::{self, Book};
-use crate::records::{assignment, attempt_lock, dates, extension, late_rules, late_settings, policy, time_request};
+use crate::records::{
+    assignment, attempt_lock, dates, extension, late_rules, late_settings, late_terms, policy, time_request,
+};
 use crate::requests::postponing;
 use crate::rules::{audit, settle};
 use crate::store::keys::{key1, key2};
@@ -23,7 +25,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
 
 /// The maximum size of a student's reason or an instructor's answer.
 const MAX_TEXT_BYTES: usize = 2_000;
@@ -183,7 +185,7 @@ fn is_short(
 }
 
 /// Charges an automatic extension to the student's allowance (e.g. late days). Returns false if too little of the
-/// allowance is left.
+/// allowance is left. The extension applies to the whole team, so every member pays, whoever asked.
 fn pay(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -196,15 +198,23 @@ fn pay(
     }
     let (course_id, user_id) = (&assignment.course_id, &record.user_id);
     let units = if rule.costs_per_day { record.seconds.div_ceil(DAY_SECONDS) } else { 1 };
-    let account = Book::open(&*tx.store, course_id, policy)?.account(&*tx.store, user_id)?;
-    if account.left(&rule.allowance, None).unwrap_or(0) < units {
-        return Ok(false);
+    let mut payers = BTreeSet::from([user_id.clone()]);
+    if tx.context.feature_level >= levels::SCORE_CAUSES {
+        payers.extend(late_terms::submitters(&*tx.store, assignment, user_id)?);
     }
-    let mut stored = allowances::read(&*tx.store, course_id, user_id)?;
-    let (assignment_id, allowance) = (assignment.assignment_id.clone(), rule.allowance.clone());
-    stored.payments.push(ExtensionPaymentRecord { assignment_id, allowance, units });
-    tx.put(tables::StudentAllowances, key2(course_id, user_id), &stored);
-    settle::late_rules_changed(tx, course_id, Some(&BTreeSet::from([user_id.clone()])))?;
+    let book = Book::open(&*tx.store, course_id, policy)?;
+    for payer in &payers {
+        if book.account(&*tx.store, payer)?.left(&rule.allowance, None).unwrap_or(0) < units {
+            return Ok(false);
+        }
+    }
+    for payer in &payers {
+        let mut stored = allowances::read(&*tx.store, course_id, payer)?;
+        let (assignment_id, allowance) = (assignment.assignment_id.clone(), rule.allowance.clone());
+        stored.payments.push(ExtensionPaymentRecord { assignment_id, allowance, units });
+        tx.put(tables::StudentAllowances, key2(course_id, payer), &stored);
+    }
+    settle::late_rules_changed(tx, course_id, Some(&payers))?;
     record.paid = Some(Allowance { name: rule.allowance.clone(), units });
     Ok(true)
 }

@@ -172,3 +172,17 @@ fn postponing_is_all_or_nothing() {
     assert_eq!(postpone(&mut class, &["hw1", "essay"], 7).unwrap_err(), "WRONG_STATE");
     assert_eq!(due_ms(&class, "ada"), due);
 }
+
+/// Otherwise a team could take turns, and get each member's units.
+#[test]
+fn every_member_pays_for_automatic_extension() {
+    let mut class = Class::new();
+    class.set_allowance("tokens", 1).unwrap();
+    let late_rule = Some(rule(&[("auto-extend", "24h"), ("auto-allowance", "tokens")]));
+    class.change_policy(|policy| policy.late_rule = late_rule).unwrap();
+    class.team_up();
+    for (who, slug, expected) in [("ada", "lab1", Granted), ("bob", "lab2", Pending)] {
+        class.submit_as_team(slug);
+        assert_eq!(ask(&mut class, who, slug, 24, "busy").unwrap().state(), expected);
+    }
+}

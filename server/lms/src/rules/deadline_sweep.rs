@@ -21,7 +21,7 @@ use crate::rules::settle::{self, batches};
 use crate::rules::{level9, schedule};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, tables};
+use crate::store::{StoreExt, StoreResult, levels, tables};
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;
@@ -52,6 +52,9 @@ pub(crate) fn sweep_assignment(
     let mut user_ids = BTreeSet::new();
     for user_id in listed.into_iter().flatten() {
         user_ids.extend(team::member_ids(&*tx.store, &assignment.assignment_id, user_id)?);
+        if levels::has_score_causes(&*tx.store)? {
+            user_ids.extend(team::co_authors(&*tx.store, &assignment.assignment_id, user_id)?);
+        }
     }
     if is_derived {
         let assignment_ids = vec![assignment.assignment_id.clone()];
@@ -104,6 +107,12 @@ fn schedule_batch(
     schedule::at(tx, at_ms.max(tx.now_ms()), &id, ScheduleRecord { what: Some(What::Recheck(entry)) });
 }
 
+/// Returns the recalculation that a sweep makes.
+pub(crate) fn recalculation(entry: &ScheduledRecheck) -> ScheduledRecalculation {
+    let assignment_ids = vec![entry.assignment_id.clone()];
+    ScheduledRecalculation { assignment_ids, scores_only: true, skip_on_time: true, ..batches::job(&entry.course_id) }
+}
+
 /// Runs one batch of a sweep that was scheduled for `due_at_ms`. Returns the amount of work done.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck) -> Result<usize> {
     let key = key2(&entry.course_id, &entry.assignment_id);
@@ -123,14 +132,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     }
     let mut batch = batches::next_students(&*tx.store, &entry.course_id, &entry.user_ids, &entry.after_user_id, BATCH)?;
     let (visited, work) = if settle::is_active(&*tx.store)? {
-        let assignment_ids = vec![entry.assignment_id.clone()];
-        let job = ScheduledRecalculation {
-            assignment_ids,
-            scores_only: true,
-            skip_on_time: true,
-            ..batches::job(&entry.course_id)
-        };
-        batches::settle_students(tx, &job, &batch, MAX_WORK)?
+        batches::settle_students(tx, &recalculation(entry), &batch, MAX_WORK)?
     } else {
         level9::deadline_sweep::run(tx, &course, &assignment, &batch)?
     };

@@ -5,12 +5,14 @@ use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
-use crate::records::{effective_attempt, grade};
+use crate::records::{effective_attempt, grade, late_terms};
+use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
+use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, level9, settle, usage};
 use crate::store::refusal::Result;
 use crate::store::words::Value;
-use crate::store::{limits, validate};
+use crate::store::{levels, limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
 pub(crate) fn set_one_grade(
@@ -28,6 +30,12 @@ pub(crate) fn set_one_grade(
     let attempt = grade::graded_attempt(request.attempt, effective.attempts, student)?;
     let before = grade::grade(tx.store, &assignment.assignment_id, &student.user_id)?;
     grade::check_revision(tx.store, request.base_revision, before.as_ref())?;
+    let reason: &dyn Value = reason.map_or(&given_reason, |reason| reason);
+    if let Some(before) = before.as_ref().filter(|before| feedback::is_alone(tx, before, request)) {
+        let feedback = Feedback { course: &access.course, assignment, student, text: &request.feedback, reason };
+        counts::set_needs_grading(tx, assignment, &student.user_id, attempt != effective.counted.attempt)?;
+        return feedback.save(tx, &GradeRecord { own: request.only_this_student, ..before.clone() });
+    }
     let by_rubric = marking::apply_total_score(tx, assignment, &student.user_id, attempt, request)?;
     let given = NewGrade {
         score: request.score,
@@ -40,9 +48,15 @@ pub(crate) fn set_one_grade(
         is_individual: request.only_this_student,
         may_post: true,
         action: "grade.set",
-        reason: reason.map_or(&given_reason, |reason| reason),
+        reason,
+        cause: Cause::Grader,
     };
-    let record = enter(tx, &access.course, assignment, student, given, before.as_ref())?;
+    let mut record = enter(tx, &access.course, assignment, student, given, before.as_ref())?;
+    if by_rubric && tx.context.feature_level >= levels::SCORE_CAUSES {
+        let typed = GradeRecord { typed_total: true, ..record.clone() };
+        settle::put_grade(tx, assignment, Some(&record), &typed, Cause::Grader)?;
+        record = typed;
+    }
     counts::set_needs_grading(tx, assignment, &student.user_id, attempt != effective.counted.attempt)?;
     Ok(record)
 }
@@ -67,6 +81,7 @@ pub(crate) struct NewGrade<'a> {
     /// The action to record in the audit trail, such as `grade.set`.
     pub(crate) action: &'a str,
     pub(crate) reason: &'a dyn Value,
+    pub(crate) cause: Cause,
 }
 
 /// Stores a grade, replacing `before`.
@@ -81,29 +96,63 @@ pub(crate) fn enter(
     new_grade: NewGrade<'_>,
     before: Option<&GradeRecord>,
 ) -> Result<GradeRecord> {
-    let (action, reason) = (new_grade.action, new_grade.reason);
+    let NewGrade { action, reason, cause, .. } = new_grade;
+    if before.is_none() && cause.is_person() && tx.context.feature_level >= levels::SCORE_CAUSES {
+        let graded = [(assignment, student.user_id.as_str())];
+        late_terms::require_graded_retakes_paid(&*tx.store, &assignment.course_id, graded.into_iter())?;
+    }
     let record = build_record(tx, assignment, student, new_grade, before)?;
     usage::free_text(tx, &assignment.course_id, None, before.map_or(0, |grade| grade.feedback.len()))?;
     usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
+    let counted_bytes = record.feedback.len();
     let record = if settle::is_active(&*tx.store)? {
-        settle::enter(tx, course, assignment, record)?
+        settle::enter(tx, course, assignment, record, cause)?
     } else {
         level9::grading::store(tx, assignment, record, before)?
     };
-    let entry = audit::Entry {
-        course_id: &course.course_id,
-        action,
-        subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
-        before: &before.map(grade::describe).unwrap_or_default(),
-        after: &grade::describe(&record),
-        reason,
-    };
-    anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
-    // A student must not learn that an unposted grade exists, so notify only the staff.
-    let student_id = student.user_id.clone();
-    let audience = if record.posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
-    tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
+    if record.feedback.len() != counted_bytes {
+        // The stored grade was kept, with its feedback.
+        usage::free_text(tx, &assignment.course_id, None, counted_bytes)?;
+        usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
+    }
+    if before != Some(&record) {
+        Report { student, action, reason }.write(tx, course, assignment, before, &record)?;
+    }
     Ok(record)
+}
+
+/// Describes a saved grade for the audit trail.
+pub(crate) struct Report<'a> {
+    pub(crate) student: &'a v1::PersonRef,
+    pub(crate) action: &'a str,
+    pub(crate) reason: &'a dyn Value,
+}
+
+impl Report<'_> {
+    /// Writes the audit entry and emits the event.
+    pub(crate) fn write(
+        &self,
+        tx: &mut Tx<'_, '_>,
+        course: &CourseRecord,
+        assignment: &AssignmentRecord,
+        before: Option<&GradeRecord>,
+        after: &GradeRecord,
+    ) -> Result<()> {
+        let entry = audit::Entry {
+            course_id: &course.course_id,
+            action: self.action,
+            subject: &format!("{}/{} {}", course.slug, assignment.slug, self.student.username),
+            before: &before.map(grade::describe).unwrap_or_default(),
+            after: &grade::describe(after),
+            reason: self.reason,
+        };
+        anonymity::write_audit(tx, assignment, &self.student.user_id, entry)?;
+        // A student must not learn that an unposted grade exists, so notify only the staff.
+        let student_id = self.student.user_id.clone();
+        let audience = if after.posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
+        tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
+        Ok(())
+    }
 }
 
 /// Builds the record to store for a new grade, without its late deduction.
@@ -139,6 +188,8 @@ fn build_record(
         given_at_ms: before.filter(|_| is_adjusted).map(grade::given_at_ms),
         restored_revision: original.and_then(|before| before.restored_revision),
         by_rubric: new_grade.by_rubric,
+        typed_total: !new_grade.cause.is_person()
+            && before.is_some_and(|it| it.typed_total && it.attempt == new_grade.attempt),
         own: new_grade.is_individual,
         feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
         ..GradeRecord::default()

@@ -3,7 +3,7 @@
 //! An assignment's students are checked at the earliest time when work can be missing (`deadline_sweep.rs`). A student
 //! gets the policy's score if their own due date has passed, they have no grade, and they aren't excused. Students with
 //! a later date (from an extension, an outage or a longer grace period) are checked again at that date. Students who
-//! join or rejoin the course after the due date get no score.
+//! were not enrolled on the due date get no score.
 //!
 //! `settle.rs` gives the score, and removes it if the work is submitted or turns out not to be missing. A score that a
 //! person has set in the meantime is kept.
@@ -15,7 +15,7 @@ use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::attempt;
-use crate::records::{anonymous, assignment, grade, policy, submission, team};
+use crate::records::{absence, anonymous, assignment, grade, policy, submission, team};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
@@ -73,7 +73,7 @@ pub(crate) fn classify(
     if !dates.is_missing(settings, view.now_ms) {
         return Ok(Verdict::RecheckAt(due.saturating_add(dates.grace_ms + 1)));
     }
-    if joined_after_due(view.store, assignment, &dates, user_id)? {
+    if was_away_when_due(view.store, assignment, &dates, user_id)? {
         return Ok(Verdict::NotMissing);
     }
     // A quiz attempt in progress will be submitted when it ends.
@@ -90,19 +90,19 @@ pub(crate) fn classify(
     Ok(until.map_or(Verdict::Missing, Verdict::RecheckAt))
 }
 
-/// Returns true if the student joined or rejoined the course when the work was already overdue.
-fn joined_after_due(
+/// Returns true if the student was not enrolled when the work became overdue.
+fn was_away_when_due(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     dates: &EffectiveDates,
     user_id: &str,
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
-    let joined_at_ms = enrollment.back_at_ms.unwrap_or(enrollment.created_at_ms);
     // Staff can set a due date that has already passed. Such a date still applies to the students who were enrolled
     // when staff set it.
     let set_at_ms = assignment.due_moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
-    Ok(joined_at_ms > set_at_ms && dates.is_late(joined_at_ms))
+    let overdue_at_ms = dates.due_at_ms.map(|due| due.saturating_add(dates.grace_ms).max(set_at_ms));
+    Ok(overdue_at_ms.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms)))
 }
 
 /// Returns the time at which to recheck students who are taking a quiz.

@@ -7,6 +7,7 @@ use crate::access::context::{Audience, Tx};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
 use crate::records::{lateness, submission};
+use crate::rules::settle::Cause;
 use crate::rules::{anonymity, checks, counts, gradebook_cells, settle, what_counts};
 use crate::store::keys::key3;
 use crate::store::refusal::Result;
@@ -72,7 +73,7 @@ pub(crate) fn add_attempt(
     // Skip deriving the grade in the common case: work that is on time and ungraded. A quiz's grade is derived
     // separately, once the attempt is scored.
     if is_derived && needs_settling && !quiz::is_quiz(assignment) {
-        settle::work_changed(tx, assignment, &user_id, true)?;
+        settle::work_changed(tx, assignment, &user_id, Cause::Attempt)?;
         let settled = effective_attempt::of(&*tx.store, &assignment_id, &user_id)?.counted;
         counted = Counted { locked: counted.locked, ..settled };
         submission = tx

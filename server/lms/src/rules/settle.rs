@@ -5,8 +5,8 @@
 //! writes any differences. The grade record, the attempt that counts, each attempt's lateness and the gradebook row are
 //! caches of that result.
 //!
-//! A rule change only lowers a posted grade if the command explicitly allows it (gives *consent*). Otherwise the grade
-//! is *frozen* at its current value.
+//! Every change has a [`Cause`]. A rule change only lowers a posted grade if the command explicitly allows it (gives
+//! *consent*). Otherwise the grade is *frozen* at its current value.
 //!
 //! ```text
 //! a score, an attempt ──► this file ───┐
@@ -15,6 +15,7 @@
 //! ```
 
 pub(crate) mod batches;
+mod cause;
 mod facts;
 mod student;
 mod team_limits;
@@ -32,11 +33,12 @@ use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 pub(crate) use batches::{late_rules_changed, points_changed, rules_changed};
-use facts::{Cause, RuleChange, Rules};
+pub(crate) use cause::Cause;
+use facts::{RuleChange, Rules, Trigger};
 use student::Student;
 use team_limits::TeamLimits;
 use write::Summary;
-pub(crate) use write::{put_grade, remove_grade};
+pub(crate) use write::{backdate_freezes, put_grade, remove_grade};
 
 /// Returns true if the cluster's feature level lets this module derive grades. At lower levels, `level9/` calculates
 /// them.
@@ -52,35 +54,41 @@ pub(crate) fn enter(
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     record: GradeRecord,
+    cause: Cause,
 ) -> Result<GradeRecord> {
     let user_id = record.user_id.clone();
-    settle_one(tx, course, assignment, &user_id, &Cause::Given(&record))?;
+    settle_one(tx, course, assignment, &user_id, &Trigger::Given(&record, cause))?;
     if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
         // Scoring a retake that has no submission (e.g. one on paper) charges its cost to the student's allowance, such
         // as tokens. Fewer tokens are then left to pay for late work, so recalculate the grades again.
-        settle_one(tx, course, assignment, &user_id, &Cause::Refresh)?;
+        settle_one(tx, course, assignment, &user_id, &Trigger::Refresh)?;
     }
     Ok(grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.unwrap_or(record))
 }
 
 /// Updates a student's grades after a change to their attempts, their chosen attempt or a quiz result.
 ///
-/// If a posted automatic score would fall, it is frozen at its current value, unless `lower` is set.
+/// If a posted automatic score would fall, it is frozen at its current value, unless `cause` may lower it.
 pub(crate) fn work_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
-    lower: bool,
+    cause: Cause,
 ) -> Result<()> {
     let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
-    settle_one(tx, &course, assignment, user_id, &Cause::Work { lower, replace_person: false })
+    settle_one(tx, &course, assignment, user_id, &Trigger::Work { cause, replace_person: false })
 }
 
 /// Updates a quiz grade after a person has scored written answers. The quiz's score replaces any manually entered
 /// score.
-pub(crate) fn answers_scored(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+pub(crate) fn answers_scored(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    cause: Cause,
+) -> Result<()> {
     let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
-    settle_one(tx, &course, assignment, user_id, &Cause::Work { lower: true, replace_person: true })
+    settle_one(tx, &course, assignment, user_id, &Trigger::Work { cause, replace_person: true })
 }
 
 /// Recalculates one student's grade after a rule change, immediately instead of in a batch. Never lowers a posted
@@ -91,7 +99,7 @@ pub(crate) fn rules_changed_now(
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> Result<()> {
-    settle_one(tx, course, assignment, user_id, &Cause::Rules(RuleChange::default()))
+    settle_one(tx, course, assignment, user_id, &Trigger::Rules(RuleChange::default()))
 }
 
 fn settle_one(
@@ -99,10 +107,10 @@ fn settle_one(
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     user_id: &str,
-    cause: &Cause<'_>,
+    trigger: &Trigger<'_>,
 ) -> Result<()> {
     let rules = Rules::read(&*tx.store, course)?;
-    let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], cause)?;
+    let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], trigger)?;
     if student.affects_teammates(assignment) {
         // Queue a recalculation for this student only. `batches::take` later adds one for the teammates.
         let assignment_ids = vec![assignment.assignment_id.clone()];
@@ -115,7 +123,7 @@ fn settle_one(
 }
 
 /// Freezes a grade at its current value if the new rubric total `score` would lower the grade. Returns true in that
-/// case.
+/// case. Only feature level 10 needs this; from level 11 on, [`enter`] does it.
 pub(crate) fn freeze_if_lower(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -124,14 +132,16 @@ pub(crate) fn freeze_if_lower(
     score: i64,
 ) -> Result<bool> {
     let rescored = GradeRecord { entered_score: score, ..before.clone() };
-    let Some((work, after)) = try_score(&tx.view(), course, assignment, &rescored)? else { return Ok(false) };
+    let Some((work, after)) = try_score(&tx.view(), course, assignment, &rescored, Cause::Rules)? else {
+        return Ok(false);
+    };
     let stored = Score { entered: before.entered_score, deducted: before.points_deducted, ..after };
     if !derive::falls((stored, before.points_possible.unwrap_or(work.possible)), (Some(after), work.possible)) {
         return Ok(false);
     }
-    let frozen = Some(FrozenRecord { index: write::frozen_index(tx, before), rubric_score: Some(score) });
+    let frozen = Some(FrozenRecord { rubric_score: Some(score), ..write::frozen_mark(tx, before) });
     let after = GradeRecord { frozen, points_possible: Some(work.possible), ..before.clone() };
-    put_grade(tx, assignment, Some(before), &after)?;
+    put_grade(tx, assignment, Some(before), &after, Cause::Rules)?;
     write::report_grade(tx, course, assignment, (Some(before), Some(&after)), false)?;
     Ok(true)
 }
@@ -143,8 +153,10 @@ pub(crate) fn derived(
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     record: GradeRecord,
+    cause: Cause,
 ) -> Result<Option<GradeRecord>> {
-    Ok(try_score(view, course, assignment, &record)?.map(|(_, score)| GradeRecord {
+    Ok(try_score(view, course, assignment, &record, cause)?.map(|(work, score)| GradeRecord {
+        frozen: record.frozen.or(work.frozen.map(|_| FrozenRecord::default())),
         entered_score: score.entered,
         points_deducted: score.deducted,
         attempt: score.attempt,
@@ -163,8 +175,10 @@ pub(crate) fn score_before_deduction(
     points: i64,
 ) -> Result<Option<i64>> {
     let typed = GradeRecord { automatic: false, grader_user_id: view.actor.user_id().into(), ..grade.clone() };
-    let priced = try_score(view, course, assignment, &typed)?;
-    Ok(priced.and_then(|(work, score)| work.entered_for(&score, points, grade::max_score(assignment))))
+    let Some((work, score)) = try_score(view, course, assignment, &typed, Cause::Grader)? else { return Ok(None) };
+    let max = grade::max_score(assignment);
+    let with_frozen_deduction = work.frozen.map(|frozen| points + frozen.deducted).filter(|entered| *entered <= max);
+    Ok(work.entered_for(&score, points, max).into_iter().chain(with_frozen_deduction).min())
 }
 
 fn try_score(
@@ -172,10 +186,17 @@ fn try_score(
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     record: &GradeRecord,
+    cause: Cause,
 ) -> Result<Option<(Work, Score)>> {
     let rules = Rules::read(view.store, course)?;
-    let mut student =
-        Student::read(view, &rules, &mut TeamLimits::default(), &record.user_id, &[assignment], &Cause::Given(record))?;
+    let mut student = Student::read(
+        view,
+        &rules,
+        &mut TeamLimits::default(),
+        &record.user_id,
+        &[assignment],
+        &Trigger::Given(record, cause),
+    )?;
     let outcomes = student.derive();
     let found = student.cells.iter().position(|cell| cell.given.is_some());
     Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
@@ -190,16 +211,24 @@ pub(crate) fn explain(
     user_id: &str,
 ) -> Result<Vec<Vec<ScoreStep>>> {
     let rules = Rules::read(view.store, course)?;
-    let mut student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, assignments, &Cause::Explain)?;
+    let mut student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, assignments, &Trigger::Explain)?;
     Ok(assignments.iter().map(|assignment| student.explain(assignment.number)).collect())
 }
 
+#[cfg(test)]
+mod absence_tests;
+#[cfg(test)]
+mod bulk_tests;
+#[cfg(test)]
+mod consent_tests;
 #[cfg(test)]
 mod fixture;
 #[cfg(test)]
 mod lateness_tests;
 #[cfg(test)]
 mod order_tests;
+#[cfg(test)]
+mod origin_tests;
 #[cfg(test)]
 mod team_tests;
 #[cfg(test)]

@@ -1,16 +1,15 @@
-//! Copies a team's submissions and grades to each of its members.
+//! Copies a team's submissions to each of its members.
 
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, SubmissionRecord, TeamRecord, Words};
-use lectern_proto::v1::{self, Counted};
+use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord, TeamRecord};
+use lectern_proto::v1::Counted;
 
-use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
-use crate::records::{anonymous, effective_attempt, git_history, grade, submission};
-use crate::rules::{grading, new_attempt, stored_files};
+use crate::records::{effective_attempt, git_history, submission};
+use crate::rules::{new_attempt, stored_files};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::{StoreResult, tables};
@@ -99,27 +98,4 @@ pub(crate) fn mark_started(
         tx.put(tables::Teams, key2(&set_id, &team.team_id), &TeamRecord { began: true, only_drafts, ..team.clone() });
     }
     Ok(())
-}
-
-/// Copies a student's grade to their teammates, applying each teammate's own late deduction.
-///
-/// Returns the teammates who were graded, with their scores after the deduction.
-pub(crate) fn grade_teammates(
-    tx: &mut Tx<'_, '_>,
-    access: &CourseAccess,
-    assignment: &AssignmentRecord,
-    grade: &GradeRecord,
-    request: &v1::SetGradeRequest,
-    reason: Option<&Words>,
-) -> Result<Vec<(v1::PersonRef, i64)>> {
-    let mut graded = Vec::new();
-    for teammate in team::graded_with(&*tx.store, access, assignment, &grade.user_id, grade.attempt)? {
-        let before = grade::grade(&*tx.store, &grade.assignment_id, &teammate)?;
-        let teammate_request =
-            v1::SetGradeRequest { base_revision: before.map_or(0, |before| before.revision), ..request.clone() };
-        let student = anonymous::student_by_id(&tx.view(), access, assignment, &teammate)?;
-        let record = grading::set_one_grade(tx, access, assignment, &student, &teammate_request, reason)?;
-        graded.push((anonymous::person(&tx.view(), assignment, &teammate)?, grade::score(&record)));
-    }
-    Ok(graded)
 }

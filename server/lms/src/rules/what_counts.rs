@@ -7,6 +7,7 @@ use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};
 use crate::access::context::Tx;
 use crate::records::attempt_lock;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
+use crate::rules::settle::Cause;
 use crate::rules::{checks, counts, level9, settle};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
@@ -99,6 +100,6 @@ pub(crate) fn choose(
         counts::set_needs_grading(tx, assignment, user_id, !is_graded)?;
         checks::outcome::redeliver(tx, assignment, user_id, record.attempt)?;
     }
-    settle::work_changed(tx, assignment, user_id, true)?;
+    settle::work_changed(tx, assignment, user_id, Cause::Attempt)?;
     Ok((before, effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?))
 }

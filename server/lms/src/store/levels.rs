@@ -97,6 +97,9 @@ pub const FORMER_STUDENTS: u32 = 10;
 pub const LAST_INSTRUCTOR: u32 = 10;
 /// From this level, grades are derived from facts and the current rules, and can be frozen.
 pub const DERIVED_GRADES: u32 = 10;
+/// From this level, every change of a grade has a cause, which decides whether a posted score may fall. Feedback leaves
+/// scores alone, and students who have left the course keep up with the class's scores.
+pub const SCORE_CAUSES: u32 = 11;
 /// From this level, courses can have calculated columns, a result table and prerequisites.
 pub const FORMULAS: u32 = 10;
 /// From this level, mail also reports announcements, moved dates and decisions, and tells staff about questions and
@@ -173,6 +176,11 @@ fn needed_by_fields(body: &Body) -> u32 {
 /// Returns true if the cluster has reached [`ADAPTIVE_TUTOR`].
 pub(crate) fn has_adaptive_tutor(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= ADAPTIVE_TUTOR)
+}
+
+/// Returns true if the cluster has reached [`SCORE_CAUSES`].
+pub(crate) fn has_score_causes(store: &dyn Store) -> StoreResult<bool> {
+    Ok(store.feature_level()? >= SCORE_CAUSES)
 }
 
 /// Returns true if the cluster has reached [`TYPED_ANSWERS`].

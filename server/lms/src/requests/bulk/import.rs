@@ -1,8 +1,9 @@
 //! Imports grades from a CSV file. The file can use Canvas's gradebook columns, as the export does, or have one student
 //! column and one column per assignment.
 //!
-//! An imported score is final, so no late deduction applies. Empty cells and cells that match the current grade are
-//! ignored, which means that reimporting an export changes nothing. Students can be identified by any id in the file.
+//! An imported score is final, so no late deduction applies, unless the file has [`DEDUCTION_COLUMN`]. Empty cells and
+//! cells that match the current grade are ignored, which means that reimporting an export changes nothing. Students
+//! can be identified by any id in the file.
 //! If a row has several ids, they must agree. Feedback and posting status are preserved.
 //!
 //! An anonymously graded assignment needs its own file, which identifies students by their anonymous numbers. Names in
@@ -24,10 +25,11 @@ use crate::records::{account, anonymous, effective_attempt, grade, lateness};
 use crate::requests::bulk::{Change, NewGrade, Plan, check_change_limit, find_assignment};
 use crate::requests::sis::{self, Line};
 use crate::requests::sis_users::ok_or_record;
+use crate::rules::settle::{self, Cause};
 use crate::store::keys::key3;
 use crate::store::refusal::{Result, bad_row};
 use crate::store::words::{self, because, names, rows, trail};
-use crate::store::{StoreExt, lookup, tables};
+use crate::store::{StoreExt, levels, lookup, tables};
 
 /// The lowercase headers of columns that identify a student, most reliable first.
 const ID_COLUMNS: [(&str, IdKind); 10] = [
@@ -62,6 +64,8 @@ const TOTAL_SUFFIXES: [&str; 10] = [
 
 /// The headers accepted for the score column when the request specifies the assignment.
 const SCORE_COLUMNS: [&str; 4] = ["score", "grade", "points", "total"];
+/// The header that marks a file's scores as before late deductions. `grade export` writes it.
+const DEDUCTION_COLUMN: &str = "late deduction (read only)";
 /// The first cell of the Canvas row that lists each assignment's maximum points.
 const POINTS_POSSIBLE_LABEL: &str = "points possible";
 /// The label with which Canvas marks assignments whose grades are posted manually. The label appears in a row above
@@ -84,6 +88,8 @@ struct Columns {
     ids: Vec<(usize, IdKind)>,
     /// Pairs of a column index and an index into `Plan::assignments`.
     scores: Vec<(usize, usize)>,
+    /// Whether the scores are before late deductions.
+    before_deductions: bool,
 }
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, csv: &[u8]) -> Result<Plan> {
@@ -105,7 +111,12 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, csv:
         }
         _ => None,
     };
-    let mut reader = Reader { view, problems: Vec::new(), first_lines: BTreeMap::new() };
+    let mut reader = Reader {
+        view,
+        has_causes: levels::has_score_causes(view.store)?,
+        problems: Vec::new(),
+        first_lines: BTreeMap::new(),
+    };
     let published = assignment::published_assignments(view.store, &access.course.course_id)?;
     let (columns, assignments) = reader.parse_header(&access, &header, possible.as_ref(), requested, published);
     if let Some(possible) = &possible {
@@ -131,6 +142,8 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, csv:
 
 struct Reader<'a> {
     view: &'a View<'a>,
+    /// Whether the cluster has reached [`levels::SCORE_CAUSES`].
+    has_causes: bool,
     problems: Vec<RowProblem>,
     /// The line on which each student first appeared, by user id.
     first_lines: BTreeMap<String, u64>,
@@ -158,6 +171,10 @@ impl Reader<'_> {
             let lower = head.to_lowercase();
             if let Some((_, id)) = ID_COLUMNS.iter().find(|(name, _)| *name == lower) {
                 columns.ids.push((at, *id));
+                continue;
+            }
+            if lower == DEDUCTION_COLUMN && self.has_causes {
+                columns.before_deductions = true;
                 continue;
             }
             let is_calculated = is_read_only(at) || TOTAL_SUFFIXES.iter().any(|total| lower.ends_with(total));
@@ -363,31 +380,17 @@ impl Reader<'_> {
                     continue;
                 }
             };
-            if current.score == Some(score) {
+            let read = || grade::grade(self.view.store, &assignment.assignment_id, user_id);
+            let stored = if columns.before_deductions { read()?.map(|it| it.entered_score) } else { current.score };
+            if stored == Some(score) {
                 plan.unchanged += 1;
                 continue;
             }
             if ok_or_record(grade::check_score(&assignment, score), errors)?.is_none() {
                 continue;
             }
-            let before = grade::grade(self.view.store, &assignment.assignment_id, user_id)?;
-            // The new grade applies to the same attempt as the previous grade. Later submissions haven't been reviewed,
-            // so they stay in the grading queue.
-            let attempt = match &before {
-                Some(before) => before.attempt,
-                None => effective_attempt::attempt(self.view.store, &assignment.assignment_id, user_id)?,
-            };
-            let key = key3(&assignment.assignment_id, user_id, attempt);
-            let graded = self.view.store.record(tables::Submissions, &key)?;
-            let grade = GradeRecord {
-                entered_score: score,
-                points_deducted: 0,
-                late_waived: graded.as_ref().is_some_and(lateness::is_late),
-                attempt,
-                grader_user_id: String::new(),
-                automatic: false,
-                ..before.clone().unwrap_or_default()
-            };
+            let before = read()?;
+            let grade = self.new_grade(plan, &assignment, user_id, before.as_ref(), score, columns)?;
             let (user_id, student, after) = (user_id.to_owned(), student.clone(), NewGrade::Grade(Box::new(grade)));
             plan.changes.push(Change {
                 line: row.line,
@@ -399,6 +402,57 @@ impl Reader<'_> {
             });
         }
         Ok(())
+    }
+
+    /// Builds the grade for an imported score.
+    fn new_grade(
+        &self,
+        plan: &Plan,
+        assignment: &AssignmentRecord,
+        user_id: &str,
+        before: Option<&GradeRecord>,
+        score: i64,
+        columns: &Columns,
+    ) -> Result<GradeRecord> {
+        let view = self.view;
+        // The new grade applies to the same attempt as the previous grade. Later submissions haven't been reviewed,
+        // so they stay in the grading queue.
+        let attempt = match before {
+            Some(before) => before.attempt,
+            None => effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?,
+        };
+        let graded = view.store.record(tables::Submissions, &key3(&assignment.assignment_id, user_id, attempt))?;
+        let late = graded.filter(lateness::is_late);
+        let before = before.cloned().unwrap_or_default();
+        let is_waived = before.late_waived;
+        let as_final = GradeRecord {
+            user_id: user_id.into(),
+            entered_score: score,
+            points_deducted: 0,
+            late_waived: late.is_some(),
+            attempt,
+            grader_user_id: String::new(),
+            automatic: false,
+            // A check-in would replace a score that is still marked as an absence.
+            check_in: before.check_in.clone().filter(|mark| mark.present || !self.has_causes),
+            ..before
+        };
+        let Some(late) = late.filter(|_| self.has_causes && !is_waived) else { return Ok(as_final) };
+        let course = &plan.access.course;
+        let typed = GradeRecord { late_waived: false, grader_user_id: view.actor.user_id().into(), ..as_final.clone() };
+        let entered = if columns.before_deductions {
+            Some(score)
+        } else if late.late_days > 0 {
+            // A waiver would refund the late days, which typing the same score doesn't.
+            let entered = settle::score_before_deduction(view, course, assignment, &typed, score)?;
+            entered.filter(|entered| *entered <= score.max(points_possible(assignment)))
+        } else {
+            None
+        };
+        let Some(entered_score) = entered else { return Ok(as_final) };
+        let priced = settle::derived(view, course, assignment, GradeRecord { entered_score, ..typed }, Cause::Grader)?;
+        let priced = priced.filter(|it| columns.before_deductions || grade::score(it) == score);
+        Ok(priced.map_or(as_final, |priced| GradeRecord { grader_user_id: String::new(), ..priced }))
     }
 }
 

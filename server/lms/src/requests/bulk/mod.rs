@@ -1,13 +1,14 @@
 //! Bulk grade changes: importing a file (`import.rs`), applying a rule (`rule.rs`) and undoing an earlier change
 //! (`undo.rs`).
 //!
-//! Each operation first builds a `Plan` without writing anything, and then applies the plan. A preview builds the same
-//! plan and stops there, so the preview can't differ from the real change. The preview also returns the plan's digest.
+//! Each operation first builds a `Plan` without writing anything, and then applies the plan. A preview does the same on
+//! a copy of the state (`effects.rs`), and also returns the plan's digest.
 //! If someone grades after the preview and the digest no longer matches, the change is refused.
 //!
 //! The replaced grades are saved, so that a single command can undo the change. See `teams.rs` for the effect on team
 //! grades.
 
+mod effects;
 pub(crate) mod import;
 pub(crate) mod rule;
 pub(crate) mod teams;
@@ -26,7 +27,10 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::gradebook_rows::Row;
 use crate::records::late_terms;
 use crate::records::{anonymous, assignment, effective_attempt, grade};
+use crate::requests::recalculation::catch_up;
 use crate::requests::rubrics;
+use crate::rules::checks::scores;
+use crate::rules::settle::Cause;
 use crate::rules::settle::batches;
 use crate::rules::{anonymity, audit, counts, deadline_sweep, settle};
 use crate::store::keys::{key1, key2, key3};
@@ -34,7 +38,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{self, because, rows, trail};
-use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
 
 /// The maximum number of grades that one command can change.
 const MAX_CHANGES: usize = 10_000;
@@ -113,7 +117,12 @@ pub(crate) fn change_grades(
 
 /// Previews the effect of `change_grades` without changing anything.
 pub fn preview_grades(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<v1::ChangeGradesResponse> {
-    Ok(plan(view, request)?.response(view.store, words::render)?)
+    catch_up::before_preview(view, &request.course, |view| {
+        let plan = plan(view, request)?;
+        let mut response = plan.response(view.store, words::render)?;
+        effects::play(view, plan, &mut response.changes)?;
+        Ok(response)
+    })
 }
 
 fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
@@ -275,6 +284,9 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
             to_notify.push((assignment.assignment_id.clone(), change.user_id.clone()));
         }
         save_for_undo(tx, &change_id, assignment, &change, after.as_ref());
+        if plan.undoes.is_some() {
+            scores::restore_grade(tx, &plan.access.course, assignment, &change.user_id)?;
+        }
         let entry = audit::Entry {
             course_id: &course_id,
             action: plan.action,
@@ -326,7 +338,7 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
     let me = tx.actor.user_id().to_owned();
     let mut grade = match &change.after {
         NewGrade::Removed => {
-            return settle::remove_grade(tx, assignment, user_id, change.before.as_ref()).map(|()| None);
+            return settle::remove_grade(tx, assignment, user_id, change.before.as_ref(), Cause::Undo).map(|_| None);
         }
         NewGrade::Restored(grade) => GradeRecord {
             revision,
@@ -346,6 +358,8 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
                 change.before.as_ref().is_some_and(|it| it.by_rubric && it.attempt == grade.attempt);
             GradeRecord {
                 by_rubric: was_rubric_graded && assignment.rubric,
+                typed_total: was_rubric_graded && assignment.rubric && tx.context.feature_level >= levels::SCORE_CAUSES,
+                unscaled: None,
                 course_id: assignment.course_id.clone(),
                 assignment_id: assignment_id.into(),
                 user_id: user_id.into(),
@@ -366,7 +380,8 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
         mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
     }
     let is_graded = rubrics::adjust_to_grade(tx, assignment, &grade)? && grade.attempt == counted;
-    settle::put_grade(tx, assignment, change.before.as_ref(), &grade)?;
+    let cause = if matches!(change.after, NewGrade::Restored(_)) { Cause::Undo } else { Cause::Grader };
+    settle::put_grade(tx, assignment, change.before.as_ref(), &grade, cause)?;
     counts::set_needs_grading(tx, assignment, user_id, counted > 0 && !is_graded)?;
     Ok(Some(grade))
 }
@@ -399,17 +414,24 @@ fn mark_as_derived(
 /// Queues a recalculation for the students whose other grades the plan may affect.
 fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     let is_undo = plan.undoes.is_some();
+    let is_retake = |it: &AssignmentRecord| it.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
     let mut students = BTreeSet::new();
     for change in &plan.changes {
         let assignment = &plan.assignments[change.assignment];
         let cell = Row::read(&*tx.store, &assignment.course_id, &change.user_id)?.cell(assignment.number);
-        let is_retake = assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some());
-        if is_undo || is_retake || cell.late || cell.wants_late_days {
+        if is_undo || is_retake(assignment) || cell.late || cell.wants_late_days {
             students.insert(change.user_id.clone());
         }
     }
+    // An undo also takes back the late days that the change passed on to other work. If it removes the grade of a
+    // retake, the refund can go to any work.
+    let restores_units = is_undo && tx.context.feature_level >= levels::SCORE_CAUSES;
+    if restores_units && plan.assignments.iter().any(is_retake) {
+        settle::late_rules_changed(tx, &plan.access.course.course_id, Some(&students))?;
+    }
     let job = ScheduledRecalculation {
         assignment_ids: plan.assignments.iter().map(|assignment| assignment.assignment_id.clone()).collect(),
+        lower: restores_units,
         scores_only: !is_undo,
         ..batches::job(&plan.access.course.course_id)
     };

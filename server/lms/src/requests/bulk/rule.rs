@@ -12,18 +12,22 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment::points_possible;
 use crate::records::audience;
-use crate::records::{anonymous, grade};
+use crate::records::{absence, account, anonymous, grade};
 use crate::requests::bulk::{Change, NewGrade, Plan, find_assignment};
+use crate::rules::missing::{self, Verdict};
 use crate::rules::settle;
+use crate::rules::settle::Cause;
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{StoreExt, levels, limits, paging, tables, validate};
+use crate::store::{StoreExt, levels, limits, lookup, paging, tables, validate};
 
 /// A student that the rule applies to, with their current grade.
 struct Student {
     user_id: String,
     grade: Option<GradeRecord>,
+    /// Whether the student has left the course. A curve reaches their score, but doesn't depend on it.
+    has_left: bool,
 }
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule: &GradeRule) -> Result<Plan> {
@@ -78,7 +82,7 @@ fn students(
     if named.is_empty() {
         let prefix = key1(&access.course.course_id);
         paging::each(view.store, tables::Enrollments, &prefix, limits::STUDENTS_COUNTED, |it| {
-            if enrollment::is_graded_student(&it)
+            if absence::follows_class(view.store, &it)?
                 && access.sees(&it)
                 && (with_excused || !is_left_out(view, assignment, &it)?)
             {
@@ -99,7 +103,8 @@ fn students(
     }
     let student = |user_id: String| {
         let grade = grade::grade(view.store, &assignment.assignment_id, &user_id)?;
-        Ok(Student { user_id, grade })
+        let member = enrollment::find(view.store, &assignment.course_id, &user_id)?.unwrap_or_default();
+        Ok(Student { user_id, grade, has_left: !enrollment::is_graded_student(&member) })
     };
     user_ids.into_iter().map(student).collect()
 }
@@ -119,17 +124,19 @@ fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &Enrollm
 /// Applies a curve to the existing scores. Students without a grade are skipped.
 fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, rule: &GradeRule) -> Result<()> {
     let assignment = plan.assignments[0].clone();
-    let graded: Vec<(String, GradeRecord)> =
-        students.into_iter().filter_map(|student| Some((student.user_id, student.grade?))).collect();
-    let scores: Vec<i64> = graded.iter().map(|(_, grade)| grade::score(grade)).collect();
+    let class = students.iter().filter(|student| !student.has_left);
+    let class: Vec<i64> = class.filter_map(|student| student.grade.as_ref().map(grade::score)).collect();
+    let graded: Vec<(String, GradeRecord, bool)> =
+        students.into_iter().filter_map(|student| Some((student.user_id, student.grade?, student.has_left))).collect();
+    let scores: Vec<i64> = graded.iter().map(|(_, grade, _)| grade::score(grade)).collect();
     let curve = Curve {
         rule: how,
         max_score: rule.within_possible.then(|| points_possible(&assignment)),
         step: if rule.round_to == 0 { CENT } else { rule.round_to },
     };
-    let Some(after) = curve.apply(&scores) else {
+    let Some((after, class_after)) = curve.apply_as_for(&class, &scores).zip(curve.apply(&class)) else {
         let slug = &assignment.slug;
-        let has_no_scores = scores.is_empty();
+        let has_no_scores = class.is_empty();
         return refuse(if has_no_scores {
             because::nobody_to_scale(&slug)
         } else {
@@ -139,10 +146,11 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     if matches!(how, Rule::Mean(_)) && levels::has_bonus_groups(view.store)? {
         // Record the actual mean. Rounding and capping at the maximum points can make it differ from the requested
         // mean.
-        let description = describe_rule(How::Mean(mean(&after)), rule);
+        let description = describe_rule(How::Mean(mean(&class_after)), rule);
         plan.description = words::joined(": ", vec![assignment.slug.to_words(), description]);
     }
-    for ((user_id, before), score) in graded.into_iter().zip(after) {
+    for ((user_id, before, has_left), score) in graded.into_iter().zip(after) {
+        let score = if has_left { score.min(grade::max_score(&assignment)) } else { score };
         if score == grade::score(&before) {
             plan.unchanged += 1;
             continue;
@@ -176,8 +184,11 @@ fn is_late(view: &View<'_>, grade: &GradeRecord) -> Result<bool> {
 fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     let scale = |score| points::share(score, former, points_possible(&assignment)).unwrap_or(i64::MAX);
-    for Student { user_id, grade } in students {
-        let Some(before) = grade.filter(grade::is_typed) else { continue };
+    for Student { user_id, grade, .. } in students {
+        let Some(before) = grade else { continue };
+        if !grade::is_typed(view.store, &assignment, &before)? {
+            continue;
+        }
         let entered_score = scale(before.entered_score);
         if entered_score == before.entered_score {
             plan.unchanged += 1;
@@ -186,7 +197,8 @@ fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) 
         grade::check_score(&assignment, entered_score)?;
         let mut after = GradeRecord { entered_score, points_deducted: 0, ..before.clone() };
         if is_late(view, &before)? {
-            let priced = settle::derived(view, &plan.access.course, &assignment, after.clone())?;
+            let priced = settle::derived(view, &plan.access.course, &assignment, after.clone(), Cause::Grader)?;
+            after.frozen = priced.as_ref().map_or(before.frozen, |priced| priced.frozen);
             after.points_deducted = priced.map_or(0, |priced| priced.points_deducted);
             if !grade::follows_rules(&before) {
                 after.points_deducted = after.points_deducted.min(scale(before.points_deducted));
@@ -213,12 +225,23 @@ fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, 
         let is_missing = student.grade.is_none()
             && !has_submitted
             && grade::is_missing(view, &plan.access.course, &assignment, &student.user_id)?;
+        let is_missing = is_missing && (!student.has_left || left_after_due(view, plan, &student.user_id)?);
         if is_missing {
             let grade = GradeRecord { entered_score: score, automatic: true, ..GradeRecord::default() };
             add_change(view, plan, student.user_id, None, grade)?;
         }
     }
     Ok(())
+}
+
+/// Returns true if somebody who has left the course was still a student when the plan's assignment was due.
+fn left_after_due(view: &View<'_>, plan: &Plan, user_id: &str) -> Result<bool> {
+    let course = &plan.access.course;
+    let member = enrollment::find(view.store, &course.course_id, user_id)?.unwrap_or_default();
+    let may_return = lookup::user(view.store, user_id)?.is_some_and(|it| account::enrollment_state(&it).is_ok());
+    Ok(may_return
+        && member.absences.last().is_some_and(|absence| absence.until_ms.is_none())
+        && matches!(missing::classify(view, course, &plan.assignments[0], user_id)?, Verdict::Missing))
 }
 
 fn add_change(

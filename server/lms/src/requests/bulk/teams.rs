@@ -10,6 +10,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::access::context::View;
+use crate::access::enrollment;
 use crate::records::{anonymous, grade, team};
 use crate::requests::bulk::{NewGrade, Plan, SkippedGrade};
 use crate::store::refusal::Result;
@@ -30,6 +31,9 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
         let (at, assignment) = (change.assignment, &plan.assignments[change.assignment]);
         let user_id = &change.user_id;
         for other in team::graded_with(view.store, &plan.access, assignment, user_id, grade.attempt)? {
+            if !team::enrollment_matches(view.store, &assignment.course_id, &other, enrollment::is_graded_student)? {
+                continue;
+            }
             let theirs = grade::grade(view.store, &assignment.assignment_id, &other)?;
             let after = planned_scores.get(&(at, other.clone())).copied();
             if after.or(theirs.as_ref().map(|theirs| theirs.entered_score)) == Some(grade.entered_score) {

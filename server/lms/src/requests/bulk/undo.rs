@@ -3,7 +3,7 @@
 //! Grades that someone has edited since the change are skipped. Automatic updates to the late deduction don't count as
 //! edits. Other undos don't count as edits either, so several changes can be undone in sequence.
 
-use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, FrozenRecord, GradeRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, FrozenRecord, GradeRecord};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -11,11 +11,12 @@ use crate::records::{anonymous, grade, lateness};
 use crate::requests::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade};
 use crate::rules::level9::quiz_grade;
 use crate::rules::settle;
+use crate::rules::settle::Cause;
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, rows, trail};
-use crate::store::{Order, StoreExt, decode, lookup};
+use crate::store::{Order, StoreExt, decode, levels, lookup};
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
     let course_id = access.course.course_id.clone();
@@ -61,7 +62,10 @@ fn plan_restore(
         plan.assignments.len() - 1
     });
     let is_restored = current.as_ref().is_some_and(|now| now.restored_revision == Some(saved.revision));
-    if !is_restored && !grade::is_unchanged_since(current.as_ref(), saved.revision) {
+    let loses_feedback = saved.before.is_none()
+        && current.as_ref().is_some_and(|now| !now.feedback.is_empty() || !now.feedback_file_ids.is_empty())
+        && levels::has_score_causes(view.store)?;
+    if loses_feedback || (!is_restored && !grade::is_unchanged_since(current.as_ref(), saved.revision)) {
         let score = current.as_ref().map(grade::score);
         let reason = match current.as_ref().map(grade::changed_by) {
             None | Some("") => rows::changed_since(),
@@ -79,7 +83,7 @@ fn plan_restore(
         // mean that the staff want the new rules applied.
         Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
             Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
-            None => settle::derived(view, course, assignment, before)?,
+            None => refresh(view, course, assignment, before, current.as_ref())?,
         },
         other => other,
     };
@@ -108,6 +112,29 @@ fn plan_restore(
         after,
     });
     Ok(())
+}
+
+/// Applies the current rules to a saved grade. If they would lower it, and their change didn't reach the posted grade
+/// that took its place, nobody has agreed to that: the grade comes back frozen.
+fn refresh(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    saved: GradeRecord,
+    current: Option<&GradeRecord>,
+) -> Result<Option<GradeRecord>> {
+    if !levels::has_score_causes(view.store)? {
+        return settle::derived(view, course, assignment, saved, Cause::Grader);
+    }
+    let derived = settle::derived(view, course, assignment, saved.clone(), Cause::Undo)?;
+    let falls = derived.as_ref().is_some_and(|it| {
+        (it.attempt, it.points_possible) == (saved.attempt, saved.points_possible)
+            && grade::score(it) < grade::score(&saved)
+    });
+    if falls && saved.posted && current.is_some_and(|now| now.posted && now.given_revision.is_none()) {
+        return Ok(Some(GradeRecord { frozen: Some(FrozenRecord::default()), ..saved }));
+    }
+    Ok(derived)
 }
 
 /// Updates a grade that was saved below feature level 10, to reflect later changes to its quiz or due date.

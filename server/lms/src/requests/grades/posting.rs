@@ -9,6 +9,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::anonymous;
 use crate::records::grade::{self, gradable_assignment};
+use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, settle};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
@@ -39,7 +40,7 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
         if grade.posted {
             grade.posted_at_ms = Some(tx.now_ms());
         }
-        settle::put_grade(tx, &assignment, Some(before), &grade)?;
+        settle::put_grade(tx, &assignment, Some(before), &grade, Cause::Details)?;
         tx.event(EventKind::Grade, course_id, &assignment.assignment_id, Audience::User(grade.user_id));
     }
     tx.event(EventKind::Grade, course_id, &assignment.assignment_id, Audience::Staff);

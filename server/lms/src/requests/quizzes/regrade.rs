@@ -17,11 +17,12 @@ use crate::access::context::Tx;
 use crate::records::grade;
 use crate::records::quizzes::{attempt, bank, quiz, written};
 use crate::rules::quizzes::{attempt_record, completion};
+use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, schedule};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{Order, StoreExt, lookup, tables, validate};
+use crate::store::{Order, StoreExt, levels, limits, lookup, tables, validate};
 
 /// The maximum number of attempts to rescore in one Raft log entry.
 const BATCH_SIZE: usize = 200;
@@ -90,7 +91,15 @@ fn score_batch(
 ) -> Result<BatchResult> {
     let after = (!batch.after_key.is_empty()).then_some(&*batch.after_key);
     let prefix = key1(&assignment.assignment_id);
-    let rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, BATCH_SIZE)?;
+    let mut rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, BATCH_SIZE)?;
+    let more = rows.len() == BATCH_SIZE;
+    if let Some((key, last)) = rows.last().filter(|_| more && tx.context.feature_level >= levels::SCORE_CAUSES) {
+        // Finish the last student. A grade from half of their rescored attempts could rise, and then be frozen there.
+        let prefix = key2(&assignment.assignment_id, &last.user_id);
+        let rest =
+            tx.store.records(tables::QuizAttempts, &prefix, Some(key), Order::Ascending, limits::QUIZ_ATTEMPTS)?;
+        rows.extend(rest);
+    }
     let (mut users, mut changes) = (BTreeSet::new(), Vec::new());
     for (_, before) in rows.iter().filter(|(_, attempt)| !attempt::is_in_progress(attempt)) {
         let mut attempt = before.clone();
@@ -110,7 +119,7 @@ fn score_batch(
         }
     }
     for user_id in users {
-        completion::update_grade(tx, assignment, quiz, &user_id, batch.lower)?;
+        completion::update_grade(tx, assignment, quiz, &user_id, Cause::of_rules(batch.lower))?;
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?;
         if grade.is_some_and(|grade| !grade.automatic) {
             // The regrade doesn't change a manually set grade, so a grader needs to review that grade.
@@ -118,7 +127,6 @@ fn score_batch(
         }
     }
     audit_score_changes(tx, course, assignment, batch, &changes)?;
-    let more = rows.len() == BATCH_SIZE;
     if let Some((last, _)) = rows.last().filter(|_| more) {
         let next = ScheduledRegrade { after_key: last.clone(), ..batch.clone() };
         let id = [b"regrade ", &**last].concat();

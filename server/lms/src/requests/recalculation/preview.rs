@@ -23,11 +23,13 @@ use crate::requests::{
     postponing, roster, rubrics, sections, teams, time_requests,
 };
 use crate::rules::checks::{outcome, walk};
+use crate::rules::deadline_sweep;
 use crate::rules::preview;
+use crate::rules::quizzes::closing;
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, batches};
 use crate::store::hex::to_hex;
-use crate::store::keys::{key2, key3};
+use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::PageRequest;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -45,6 +47,10 @@ pub fn preview_rule_changes(
     view: &View<'_>,
     request: &v1::PreviewRuleChangesRequest,
 ) -> Result<v1::PreviewRuleChangesResponse> {
+    super::catch_up::before_preview(view, &request.course, |view| preview_page(view, request))
+}
+
+fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Result<v1::PreviewRuleChangesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     if !settle::is_active(view.store)? {
@@ -59,23 +65,27 @@ pub fn preview_rule_changes(
     let students = batches::next_students(view.store, course_id, &[], &after, PAGE)?;
     let last = students.last().map_or("", |last| &last.user_id);
     preview::run(view, |tx| {
-        // Use a very high log index, so that the previewed changes count as newer than every real log entry.
-        tx.context.index = u64::MAX / 2;
         for change in &request.changes {
             tx.context.index += 1;
             let lower = apply_change(tx, change)?;
             run_jobs(tx, (&after, last))?;
             let page = batches::next_students(&*tx.store, course_id, &[], &after, PAGE)?;
-            for job in batches::take(tx, lower)?.iter().filter(|job| job.course_id == *course_id) {
-                batches::settle_students(tx, job, &page, usize::MAX)?;
+            // The second round covers what the first one's jobs have queued.
+            for lower in [lower, false] {
+                for job in batches::take(tx, lower)?.iter().filter(|job| job.course_id == *course_id) {
+                    batches::settle_students(tx, job, &page, usize::MAX)?;
+                }
+                run_jobs(tx, (&after, last))?;
             }
-            run_jobs(tx, (&after, last))?;
         }
         let mut comparison = Comparison::new(view.store, &*tx.store, course_id)?;
         comparison.counts_all_frozen =
             request.changes.iter().any(|change| matches!(change.request, Some(Request::RecalculateGrades(_))));
-        for student in students.iter().filter(|it| enrollment::is_graded_student(it) && access.sees(it)) {
-            comparison.add(student)?;
+        for student in students.iter().filter(|it| access.sees(it)) {
+            let changed = enrollment::find(&*tx.store, course_id, &student.user_id)?;
+            if enrollment::is_graded_student(student) || changed.as_ref().is_some_and(enrollment::is_graded_student) {
+                comparison.add(student)?;
+            }
         }
         let next_page_token = if students.len() == PAGE { to_hex(last.as_bytes()) } else { String::new() };
         Ok(v1::PreviewRuleChangesResponse { next_page_token, ..comparison.response })
@@ -137,6 +147,7 @@ fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
             return Ok(());
         }
         for (key, bytes) in scheduled {
+            let is_due = key < key1(tx.now_ms().saturating_add(1));
             tx.delete(tables::Schedule, key);
             match decode::<ScheduleRecord>(Table::Schedule, &bytes)?.what {
                 Some(What::Regrade(mut job)) => {
@@ -155,6 +166,9 @@ fn run_jobs(tx: &mut Tx<'_, '_>, (after, last): (&str, &str)) -> Result<()> {
                     }
                 }
                 Some(What::CheckOutcome(job)) => outcome::run_batch(tx, &job).map(drop)?,
+                Some(What::Recheck(job)) if is_due => batches::queue(tx, deadline_sweep::recalculation(&job), None)?,
+                Some(What::QuizWatch(job)) if is_due => closing::reschedule_batch(tx, &job).map(drop)?,
+                Some(What::QuizEnd(job)) if is_due => closing::run(tx, &job)?,
                 _ => {}
             }
         }
@@ -214,9 +228,10 @@ impl<'a> Comparison<'a> {
             let (old, new) = (old_row.cell(assignment.number), new_row.cell(assignment.number));
             let (possible_before, possible_after) = (*possible_before, points_possible(assignment));
             let key = key2(&assignment.assignment_id, user_id);
-            if possible_before != possible_after && new.score.is_some() {
-                let is_typed = store.record(tables::Grades, &key)?.as_ref().is_some_and(grade::is_typed);
-                response.typed_scores += u32::from(is_typed);
+            if possible_before != possible_after
+                && let Some(grade) = store.record(tables::Grades, &key)?
+            {
+                response.typed_scores += u32::from(grade::is_typed(store, assignment, &grade)?);
             }
             let direction = direction((old, possible_before), (new, possible_after));
             let is_frozen = new.frozen && (!old.frozen || self.counts_all_frozen);

@@ -8,9 +8,11 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::quizzes::{quiz, written};
 use crate::records::{anonymous, assignment, effective_attempt, grade, marking, rubric, submission, team};
+use crate::rules::feedback::Feedback;
 use crate::rules::quizzes::completion;
 use crate::rules::rubrics::score;
-use crate::rules::{anonymity, audit};
+use crate::rules::settle::Cause;
+use crate::rules::{anonymity, audit, team_grades};
 use crate::store::keys::key3;
 use crate::store::refusal::{Refusal, Result, check_revision, refuse};
 use crate::store::words::{because, names};
@@ -25,6 +27,7 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
     // different refusal, so the order must not change.
     require_marks(&*tx.store, &assignment, request)?;
     let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
+    let edited = marking::read(&*tx.store, &assignment, &student.user_id, request.attempt)?;
     let response = mark_one(tx, &access, &assignment, &student, request)?;
     let attempt = response.marking.as_ref().map_or(0, |marking| marking.attempt);
     let user_id = student.user_id;
@@ -45,10 +48,45 @@ pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> R
         if let Some(overall) = &mut teammate_request.overall {
             overall.base_revision = teammate_marking.overall_revision;
         }
-        let student = anonymous::student_by_id(&tx.view(), &access, &assignment, &teammate)?;
+        if let Some(edited) = edited.as_ref().filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES) {
+            keep_differences(&mut teammate_request, edited, &teammate_marking);
+        }
+        let student = team_grades::teammate(&tx.view(), &assignment, &teammate)?;
         mark_one(tx, &access, &assignment, &student, &teammate_request)?;
     }
     Ok(response)
+}
+
+/// Makes a teammate's request pass on only what the grader changed in `edited`. A curve or an import can give the
+/// members of a team different adjustments and waivers.
+fn keep_differences(request: &mut v1::SetMarksRequest, edited: &MarkingRecord, theirs: &MarkingRecord) {
+    let Some(overall) = request.overall.as_mut().filter(|_| !theirs.marks.is_empty()) else { return };
+    overall.adjustment += theirs.adjustment - edited.adjustment;
+    if overall.waive_late == edited.waive_late {
+        overall.waive_late = theirs.waive_late;
+    }
+}
+
+/// Returns the cause of an edit to a marking: whether it changed only words, only raised scores, or did anything else.
+fn cause_of(tx: &Tx<'_, '_>, before: &MarkingRecord, after: &MarkingRecord, has_new_feedback: bool) -> Cause {
+    let old = |mark: &MarkRecord| score::mark_of(before, &mark.criterion);
+    let same_criteria = after.marks.iter().all(|mark| old(mark).is_some() != mark.cleared);
+    if tx.context.feature_level < levels::SCORE_CAUSES || !same_criteria || (before.waive_late && !after.waive_late) {
+        return Cause::Grader;
+    }
+    let pairs = || after.marks.iter().filter_map(|new| Some((old(new)?, new)));
+    let same_scores = (before.adjustment, before.waive_late) == (after.adjustment, after.waive_late)
+        && pairs().all(|(old, new)| old.points == new.points);
+    let gain = pairs().map(|(old, new)| new.points - old.points).sum::<i64>() + after.adjustment - before.adjustment;
+    if same_scores
+        && (has_new_feedback || before.marks == after.marks || pairs().any(|(old, new)| old.comment != new.comment))
+    {
+        Cause::Details
+    } else if gain >= 0 {
+        Cause::Raise
+    } else {
+        Cause::Grader
+    }
 }
 
 /// Refuses the request if the assignment has nothing to mark, or if the request has no changes.
@@ -85,6 +123,7 @@ fn mark_one(
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
     let mut marking =
         stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
+    let unedited = marking.clone();
     let before = describe_marks(&marking, &request.marks);
     for change in &request.marks {
         apply_change(tx, &rubric, &mut marking, change)?;
@@ -108,17 +147,25 @@ fn mark_one(
     if !request.marks.is_empty() {
         anonymity::write_audit(tx, assignment, user_id, entry)?;
     }
+    let has_new_feedback = feedback != overall_feedback(&unedited, grade.as_ref());
+    let cause = cause_of(tx, &unedited, &marking, has_new_feedback);
+    let mut new_grade = grade.clone();
+    if let Some(grade) = grade.as_ref().filter(|it| cause == Cause::Details && it.attempt == attempt) {
+        let text = if has_new_feedback { &feedback } else { &grade.feedback };
+        let comment = Feedback { course: &access.course, assignment, student, text, reason: &reason };
+        new_grade = Some(comment.save_with_grade(tx, grade)?);
+    }
     if let Some(answers) = answers {
         marking.feedback = feedback;
         score::put(tx, stored.as_ref(), &marking)?;
-        let answers = completion::rescore_attempt(tx, assignment, answers)?;
+        let answers = completion::rescore_attempt(tx, assignment, answers, cause)?;
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
         let grade = grade.map(|grade| grade::to_proto(&*tx.store, assignment, &grade)).transpose()?;
         return Ok(v1::SetMarksResponse { marking: Some(written::to_proto(&*tx.store, &answers, &marking)?), grade });
     }
     let (sum, complete) = score::total(&rubric, &marking);
-    let mut new_grade = grade.clone();
-    if grade_follows_marks || (complete && score::may_set_grade(&*tx.store, &marking, grade.as_ref())?) {
+    let sets_grade = grade_follows_marks || (complete && score::may_set_grade(&*tx.store, &marking, grade.as_ref())?);
+    if sets_grade && (cause != Cause::Details || grade.is_none()) {
         let entered = sum + marking.adjustment;
         grade::check_score(assignment, entered)?;
         let me = tx.actor.user_id().to_owned();
@@ -130,10 +177,11 @@ fn mark_one(
             adjusted_by_user_id: "",
             action: "grade.set",
             reason: &reason,
+            cause: if grade_follows_marks { cause } else { Cause::Grader },
         };
         new_grade = Some(score::save_grade(tx, &entering, (entered, feedback), &marking, grade.as_ref())?);
         marking.feedback.clear();
-    } else {
+    } else if !grade_follows_marks {
         marking.feedback = feedback;
         tx.event(
             EventKind::Grade,
@@ -143,7 +191,9 @@ fn mark_one(
         );
     }
     score::put(tx, stored.as_ref(), &marking)?;
-    score::update_grading_queue(tx, assignment, &marking, complete)?;
+    if cause != Cause::Details || grade.is_none() {
+        score::update_grading_queue(tx, assignment, &marking, complete)?;
+    }
     let marking = Some(to_proto(&*tx.store, &rubric, &marking, new_grade.as_ref())?);
     let grade = new_grade.map(|grade| grade::to_proto(&*tx.store, assignment, &grade)).transpose()?;
     Ok(v1::SetMarksResponse { marking, grade })
@@ -197,6 +247,13 @@ fn apply_change(
         cleared: change.clear,
     };
     score::recalculate(criterion, &mut mark);
+    let is_commented = |old: &&MarkRecord| {
+        old.comment != mark.comment
+            && (old.points, old.cleared, &old.levels) == (mark.points, mark.cleared, &mark.levels)
+    };
+    if let Some(old) = before.filter(is_commented).filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES) {
+        mark.grader_user_id.clone_from(&old.grader_user_id);
+    }
     match index {
         Some(index) => marking.marks[index] = mark,
         None => marking.marks.push(mark),
@@ -262,8 +319,10 @@ pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord
     let rubric = rubric::record(&*tx.store, assignment)?;
     let Some(before) = marking::read(&*tx.store, assignment, &grade.user_id, grade.attempt)? else { return Ok(true) };
     let (sum, complete) = score::total(&rubric, &before);
+    let total =
+        if tx.context.feature_level >= levels::SCORE_CAUSES { score::total_of(grade) } else { grade.entered_score };
     let marking = MarkingRecord {
-        adjustment: grade.entered_score - sum,
+        adjustment: total - sum,
         waive_late: grade.late_waived,
         overall_revision: before.overall_revision + 1,
         ..before.clone()

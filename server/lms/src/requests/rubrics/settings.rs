@@ -16,7 +16,7 @@ use crate::rules::{audit, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{because, names};
-use crate::store::{Order, StoreExt, limits, tables, validate};
+use crate::store::{Order, StoreExt, levels, limits, tables, validate};
 
 /// Sets an assignment's rubric, updates its points to match, and starts rescoring the existing marks.
 pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) -> Result<v1::SetRubricResponse> {
@@ -53,7 +53,10 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         revision: before.revision + 1,
     };
     tx.put(tables::Rubrics, key1(&assignment.assignment_id), &rubric);
-    sync_assignment(tx, &mut assignment, &rubric)?;
+    let mut former_points = sync_assignment(tx, &mut assignment, &rubric)?;
+    if let Some(former_points) = former_points.take_if(|_| tx.context.feature_level < levels::SCORE_CAUSES) {
+        settle::points_changed(tx, &assignment, former_points)?;
+    }
     let rescore = ScheduledRescore {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -62,20 +65,27 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         reason,
         revision: rubric.revision,
         lower: request.lower,
+        former_points,
     };
     let rescored = rescoring::rescore_batch(tx, &access.course, &assignment, &rubric, &rescore)?;
     let rubric = Some(rubric::to_proto(&access, &assignment, rubric));
     Ok(v1::SetRubricResponse { rubric, changed: rescored.changed, more: rescored.more })
 }
 
-/// Updates the assignment's points and rubric flag to match the rubric, and emits change events.
-fn sync_assignment(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord, rubric: &RubricRecord) -> Result<()> {
+/// Updates the assignment's points and rubric flag to match the rubric, and emits change events. Returns the former
+/// points if either changed.
+fn sync_assignment(
+    tx: &mut Tx<'_, '_>,
+    assignment: &mut AssignmentRecord,
+    rubric: &RubricRecord,
+) -> Result<Option<i64>> {
     let has_rubric = !rubric.criteria.is_empty();
     let possible =
         if has_rubric { lectern_grading::rubric::possible(&rubric.criteria) } else { points_possible(assignment) };
     validate::points(&names::points_of_all_criteria(), possible)?;
-    if assignment.rubric != has_rubric || points_possible(assignment) != possible {
-        settle::points_changed(tx, assignment, points_possible(assignment))?;
+    let former_points =
+        Some(points_possible(assignment)).filter(|it| assignment.rubric != has_rubric || *it != possible);
+    if former_points.is_some() {
         assignment.rubric = has_rubric;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;
@@ -85,7 +95,7 @@ fn sync_assignment(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord, rubri
     for kind in [EventKind::Rubric, EventKind::Assignment] {
         tx.event(kind, &assignment.course_id, &assignment.assignment_id, audience.clone());
     }
-    Ok(())
+    Ok(former_points)
 }
 
 /// Returns an assignment's rubric. Students can read it once the assignment has opened for them.

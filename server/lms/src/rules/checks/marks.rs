@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{MarkRecord, MarkingRecord, RubricRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, MarkRecord, MarkingRecord, RubricRecord};
 
 use crate::access::context::Tx;
 use crate::records::{grade, marking, rubric};
 use crate::rules::checks::scores::{self, Work};
 use crate::rules::rubrics::score;
 use crate::rules::{anonymity, audit};
+use crate::store::levels;
 use crate::store::refusal::Result;
 
 /// Stores `points_by_criterion` as the checker's rubric scores. Clears the checker's scores for all other criteria.
@@ -31,6 +32,9 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     }
     let rubric = rubric::record(&*tx.store, assignment)?;
     let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    if before.as_ref().is_some_and(|before| before.typed_total && before.attempt == work.attempt) {
+        return Ok(());
+    }
     let new_marking = || marking::new_marking(assignment, user_id, work.attempt, before.as_ref());
     let mut marking = stored.clone().unwrap_or_else(new_marking);
     let marks_before = format_marks(&marking);
@@ -45,13 +49,16 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
         is_graded = false;
     } else if !is_empty && (is_rubric_grade || (complete && is_replaceable)) {
         let entered = (sum + marking.adjustment).clamp(0, grade::max_score(assignment));
-        if !before.as_ref().is_some_and(|before| is_rubric_grade && before.entered_score == entered) {
+        let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+        let total = before.as_ref().map(|it| if has_causes { score::total_of(it) } else { it.entered_score });
+        if !is_rubric_grade || total != Some(entered) {
             let rubric_grade = before.as_ref().filter(|_| is_rubric_grade);
             let last = marking.marks.iter().filter(|mark| !is_by_checker(mark)).max_by_key(|mark| mark.marked_at_ms);
             let graders = rubric_grade.map(|before| &before.grader_user_id).into_iter();
             let mut graders = graders.chain(last.map(|mark| &mark.grader_user_id));
             let grader = graders.find(|grader| !grader.is_empty()).cloned().unwrap_or_default();
-            let feedback = rubric_grade.map_or(&marking.feedback, |before| &before.feedback);
+            let comment = scores::comment(tx, before.as_ref()).filter(|_| marking.feedback.is_empty());
+            let feedback = rubric_grade.map(|before| &before.feedback).or(comment).unwrap_or(&marking.feedback);
             let how = score::GradeDetails {
                 course: work.course,
                 assignment,
@@ -60,9 +67,12 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
                 adjusted_by_user_id: "",
                 action: "grade.check",
                 reason: &work.reason,
+                cause: work.cause,
             };
-            score::save_grade(tx, &how, (entered, feedback.clone()), &marking, before.as_ref())?;
-            marking.feedback.clear();
+            let saved = score::save_grade(tx, &how, (entered, feedback.clone()), &marking, before.as_ref())?;
+            if score::is_from_marking(Some(&saved), &marking) {
+                marking.feedback.clear();
+            }
         }
         is_graded = true;
     }
@@ -82,6 +92,21 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     let has_overall_grade =
         !is_rubric_grade && !is_replaceable && before.as_ref().is_some_and(|before| before.attempt == work.attempt);
     score::update_grading_queue(tx, assignment, &marking, has_overall_grade || (complete && is_graded))
+}
+
+/// Updates the checker's rubric scores after the rubric has changed. They are shares of each criterion's points.
+pub(crate) fn rescale(
+    tx: &Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    rubric: &RubricRecord,
+    marking: &mut MarkingRecord,
+) -> Result<()> {
+    if marking.marks.iter().any(|mark| mark.grader_user_id.is_empty())
+        && let Some(points) = scores::points_by_criterion(&*tx.store, assignment, &marking.user_id, marking.attempt)?
+    {
+        update_marks(tx.now_ms(), rubric, marking, &points);
+    }
+    Ok(())
 }
 
 /// Updates the checker's rubric scores in `marking`, skipping criteria that a person has scored. Returns true if any
@@ -108,6 +133,7 @@ fn update_marks(
             by_hand: points.is_some(),
             cleared: points.is_none(),
             marked_at_ms: now_ms,
+            comment: mark.as_ref().map(|mark| mark.comment.clone()).unwrap_or_default(),
             revision: mark.map_or(0, |mark| mark.revision) + 1,
             ..MarkRecord::default()
         };

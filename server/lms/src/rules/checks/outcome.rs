@@ -110,7 +110,7 @@ fn deliver_to_attempt(
         tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, attempt), &row);
     }
     if is_shown {
-        scores::update_grade(tx, course, assignment, user_id)?;
+        scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Result(attempt))?;
         tx.event(EventKind::Submission, &course.course_id, assignment_id, Audience::UserAndStaff(user_id.into()));
     }
     Ok(())

@@ -6,7 +6,9 @@
 use std::collections::BTreeMap;
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord, CourseRecord, Words};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CheckRecord, CheckerVersionRecord, CourseRecord, GradeRecord, Words,
+};
 use lectern_proto::v1::{CheckScores, CheckState, CountsBecause, EventKind, PersonRef, TestResult, TotalSource};
 
 use crate::access::context::{Audience, Tx};
@@ -15,11 +17,12 @@ use crate::records::checks::{best, check, checker, of_attempt, total};
 use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
-use crate::rules::{anonymity, audit, counts, level9, settle};
-use crate::store::keys::key1;
+use crate::rules::settle::Cause;
+use crate::rules::{anonymity, audit, counts, level9, settle, usage};
+use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
-use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 
 /// The student's attempt whose grade is being updated.
 pub(crate) struct Work<'a> {
@@ -29,6 +32,47 @@ pub(crate) struct Work<'a> {
     pub(crate) attempt: u32,
     /// The reason to record in the audit trail.
     pub(crate) reason: Words,
+    pub(crate) cause: Cause,
+}
+
+/// The event that makes a student's test results be read again.
+#[derive(Clone, Copy)]
+pub(crate) enum Occasion {
+    /// The result of the attempt with this number has arrived, or that attempt has started to count.
+    Result(u32),
+    /// An instructor applied or undid a rerun.
+    Rerun,
+    /// The tests' settings changed, or a person's score was taken back.
+    Review,
+}
+
+impl Occasion {
+    /// Returns the cause of replacing `before` with the result of the attempt `counted`.
+    fn cause(self, before: Option<&GradeRecord>, counted: u32, best_counts: bool) -> Cause {
+        let Some(before) = before.filter(|before| !before.automatic) else { return Cause::Attempt };
+        // Such a grade is already above the tests' result, because nobody agreed to an earlier change of rules.
+        let is_above = before.frozen.is_some_and(|it| before.attempt != counted || it.rubric_score.is_some());
+        match self {
+            Self::Result(attempt) if attempt == counted && !(is_above && best_counts) => Cause::Attempt,
+            Self::Rerun if !is_above => Cause::Consent,
+            _ => Cause::Rules,
+        }
+    }
+}
+
+/// Brings in the results that arrived while a person's score was in their place.
+pub(crate) fn restore_grade(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<()> {
+    if !assignment.checker || tx.context.feature_level < levels::SCORE_CAUSES {
+        return Ok(());
+    }
+    let counted = effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)?;
+    let is_frozen = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?.is_some_and(|it| it.frozen.is_some());
+    update_grade(tx, course, assignment, user_id, if is_frozen { Occasion::Review } else { Occasion::Result(counted) })
 }
 
 /// Updates a student's grade from the result of their counted attempt. Changes nothing if there is no new result.
@@ -37,11 +81,13 @@ pub(crate) fn update_grade(
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     user_id: &str,
+    occasion: Occasion,
 ) -> Result<()> {
     let Some(checker_record) = checker::of(&*tx.store, assignment)?.filter(|checker| !checker.stopped) else {
         return Ok(());
     };
     let assignment_id = &*assignment.assignment_id;
+    let before = grade::grade(&*tx.store, assignment_id, user_id)?;
     let attempt = counted_attempt(tx, assignment, user_id)?;
     let Some(row) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
     let result = check(&*tx.store, &row.check_id)?;
@@ -51,12 +97,15 @@ pub(crate) fn update_grade(
     let version = result.as_ref().map_or(checker_record.version, |result| result.version);
     let version = checker::version(&*tx.store, assignment_id, version)?;
     let settings = checker::settings(&version);
+    let choice = tx.store.record(tables::Counted, &key2(assignment_id, user_id))?;
+    let best_counts = settings.best_counts && choice.is_none_or(|it| it.chosen_at_ms.is_none());
     let work = Work {
         course,
         assignment,
         student: lookup::person(&*tx.store, user_id)?,
         attempt,
         reason: trail::checked_by(&version.version),
+        cause: occasion.cause(before.as_ref(), attempt, best_counts),
     };
     let result_for = |scores: CheckScores| result.as_ref().filter(|_| settings.scores() == scores);
     if let Some(result) = result_for(CheckScores::Criteria) {
@@ -81,7 +130,7 @@ pub(crate) fn update_grade(
 fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<u32> {
     let assignment_id = &*assignment.assignment_id;
     if settle::is_active(&*tx.store)? {
-        settle::work_changed(tx, assignment, user_id, false)?;
+        settle::work_changed(tx, assignment, user_id, Cause::Rules)?;
         return Ok(effective_attempt::attempt(&*tx.store, assignment_id, user_id)?);
     }
     let current = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
@@ -105,20 +154,29 @@ pub(crate) fn rubric_total(
     user_id: &str,
     attempt: u32,
 ) -> StoreResult<Option<i64>> {
+    let is_edited = marking::read(store, assignment, user_id, attempt)?.is_some_and(|it| {
+        it.adjustment != 0 || it.waive_late || it.marks.iter().any(|mark| !mark.grader_user_id.is_empty())
+    });
+    let by_criterion = points_by_criterion(store, assignment, user_id, attempt)?;
+    let Some(by_criterion) = by_criterion.filter(|_| !is_edited) else { return Ok(None) };
+    let criteria = rubric::record(store, assignment)?.criteria;
+    let sum: Option<i64> = criteria.iter().map(|criterion| by_criterion.get(&criterion.key).copied()).sum();
+    Ok(sum.map(|sum| sum.clamp(0, grade::max_score(assignment))))
+}
+
+/// Returns the points that an attempt's tests give under the current rubric, or `None` if they score no criteria.
+pub(super) fn points_by_criterion(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Option<BTreeMap<String, i64>>> {
     let Some(row) = of_attempt(store, &assignment.assignment_id, user_id, attempt)? else { return Ok(None) };
     let result = check(store, &row.check_id)?.filter(|result| result.state() == CheckState::Checked);
     let Some(result) = result else { return Ok(None) };
     let version = checker::version(store, &assignment.assignment_id, result.version)?;
-    let is_edited = marking::read(store, assignment, user_id, attempt)?.is_some_and(|it| {
-        it.adjustment != 0 || it.waive_late || it.marks.iter().any(|mark| !mark.grader_user_id.is_empty())
-    });
-    if is_edited || !assignment.rubric || checker::settings(&version).scores() != CheckScores::Criteria {
-        return Ok(None);
-    }
-    let by_criterion = criterion_points(store, assignment, &version, &result)?;
-    let criteria = rubric::record(store, assignment)?.criteria;
-    let sum: Option<i64> = criteria.iter().map(|criterion| by_criterion.get(&criterion.key).copied()).sum();
-    Ok(sum.map(|sum| sum.clamp(0, grade::max_score(assignment))))
+    let scores_criteria = assignment.rubric && checker::settings(&version).scores() == CheckScores::Criteria;
+    scores_criteria.then(|| criterion_points(store, assignment, &version, &result)).transpose()
 }
 
 /// Returns the points for each rubric criterion that is scored by tests. If a criterion's tests are missing from the
@@ -175,21 +233,28 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
         Some(score) => {
             let given = NewGrade {
                 score,
-                feedback: String::new(),
+                feedback: comment(tx, before.as_ref()).cloned().unwrap_or_default(),
                 attempt: work.attempt,
                 waive_late: false,
                 grader_user_id: String::new(),
                 adjusted_by_user_id: String::new(),
                 by_rubric: false,
-                is_individual: false,
+                is_individual: before.as_ref().is_some_and(|it| it.own)
+                    && tx.context.feature_level >= levels::SCORE_CAUSES,
                 may_post: true,
                 action: "grade.check",
                 reason: &work.reason,
+                cause: work.cause,
             };
             grading::enter(tx, work.course, assignment, &work.student, given, before.as_ref())?;
             Ok(counts::set_needs_grading(tx, assignment, user_id, is_partial)?)
         }
     }
+}
+
+/// Returns the feedback that a person added to an automatic score. It outlasts new test results.
+pub(super) fn comment<'g>(tx: &Tx<'_, '_>, before: Option<&'g GradeRecord>) -> Option<&'g String> {
+    before.filter(|it| it.attempt > 0 && tx.context.feature_level >= levels::SCORE_CAUSES).map(|it| &it.feedback)
 }
 
 /// Removes the grade that the checker gave.
@@ -204,14 +269,19 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
         after: &trail::no_grade(),
         reason,
     };
+    if !settle::remove_grade(tx, assignment, &student.user_id, before.as_ref(), work.cause)? {
+        return Ok(());
+    }
     anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
-    settle::remove_grade(tx, assignment, &student.user_id, before.as_ref())?;
+    if let Some(comment) = comment(tx, before.as_ref()) {
+        usage::free_text(tx, &course.course_id, None, comment.len())?;
+    }
     let was_posted = before.is_some_and(|before| before.posted);
     let student_id = student.user_id.clone();
     let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
     if settle::is_active(&*tx.store)? {
-        settle::work_changed(tx, assignment, &student.user_id, false)?;
+        settle::work_changed(tx, assignment, &student.user_id, Cause::Rules)?;
     }
     Ok(())
 }

@@ -8,9 +8,8 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{CheckState, EventKind};
 
 use crate::access::context::{Audience, Tx};
-use crate::access::enrollment;
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue};
-use crate::records::{effective_attempt, grade};
+use crate::records::{absence, effective_attempt, grade};
 use crate::rules::checks::{removal, rerun, scores, storage};
 use crate::rules::{schedule, settle};
 use crate::store::keys::{key1, key3};
@@ -84,7 +83,8 @@ fn queue_rerun(
     enrollment: &EnrollmentRecord,
 ) -> StoreResult<()> {
     let (assignment_id, user_id) = (&*assignment.assignment_id, &*enrollment.user_id);
-    let Some(started) = checker_record.rerun.as_ref().filter(|_| enrollment::is_graded_student(enrollment)) else {
+    let follows_class = absence::follows_class(&*tx.store, enrollment)?;
+    let Some(started) = checker_record.rerun.as_ref().filter(|_| follows_class) else {
         return Ok(());
     };
     let Some(work) = effective_attempt::of(&*tx.store, assignment_id, user_id)?.submission else { return Ok(()) };
@@ -154,7 +154,8 @@ fn update_attempt(
             return Ok(());
         }
     }
-    scores::update_grade(tx, course, assignment, user_id)
+    let occasion = if entry.walk() == CheckWalk::Resume { scores::Occasion::Review } else { scores::Occasion::Rerun };
+    scores::update_grade(tx, course, assignment, user_id, occasion)
 }
 
 /// Returns a parked check to the queue. Checks are parked while their checker is stopped or awaits approval.

@@ -6,6 +6,7 @@ use crate::access::context::Tx;
 use crate::records::grade;
 use crate::rules::counts;
 use crate::rules::grading::{NewGrade, enter};
+use crate::rules::settle::Cause;
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::words::Value;
@@ -47,6 +48,7 @@ pub(crate) fn enter_again(
         may_post: false,
         action,
         reason,
+        cause: Cause::Rules,
     };
     enter(tx, course, assignment, &student, new_grade, Some(before)).map(drop)
 }

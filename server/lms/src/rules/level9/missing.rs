@@ -9,6 +9,7 @@ use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
 use crate::records::{dates, grade};
 use crate::rules::missing::{Verdict, audit_removed, audit_scored, classify};
+use crate::rules::settle::Cause;
 use crate::rules::{counts, deadline_sweep, settle};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
@@ -93,7 +94,7 @@ pub(crate) fn remove_scores(
     let mut removed = Vec::new();
     for user_id in students {
         if let Some(grade) = missing_work_grade(&*tx.store, assignment, user_id)? {
-            settle::remove_grade(tx, assignment, user_id, Some(&grade))?;
+            settle::remove_grade(tx, assignment, user_id, Some(&grade), Cause::Rules)?;
             emit_grade_event(tx, assignment, user_id, grade.posted);
             removed.push((*user_id).to_owned());
         }

@@ -21,7 +21,8 @@ use crate::records::{effective_attempt, grade};
 use crate::rules::level9::quiz_grade;
 use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, exams, quiz_evidence};
-use crate::rules::{settle, usage};
+use crate::rules::settle::Cause;
+use crate::rules::{counts, settle, usage};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, levels, tables};
 
@@ -43,14 +44,18 @@ pub(crate) fn complete(
     tx.delete(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt));
     exams::end(tx, &attempt);
     submit(tx, course, assignment, &attempt, ended)?;
-    // If the highest score counts, a new attempt must not lower a posted grade. The exception is the continuation of a
-    // reopened attempt, which replaces that attempt's score.
-    let lower = attempt.continuation.is_some()
-        || quiz.settings.as_ref().is_some_and(|it| matches!(it.keep(), KeepScore::Latest | KeepScore::Average));
-    update_grade(tx, assignment, &quiz, &attempt.user_id, lower)?;
+    let cause = if may_lower(&quiz, &attempt) { Cause::Attempt } else { Cause::Rules };
+    update_grade(tx, assignment, &quiz, &attempt.user_id, cause)?;
     quiz_evidence::record_attempt(tx, course, assignment, &attempt)?;
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
+}
+
+/// Returns true if a new attempt may lower a posted grade. If the highest score counts, only the continuation of a
+/// reopened attempt may, because it replaces that attempt's score.
+fn may_lower(quiz: &QuizRecord, attempt: &QuizAttemptRecord) -> bool {
+    attempt.continuation.is_some()
+        || quiz.settings.as_ref().is_some_and(|it| matches!(it.keep(), KeepScore::Latest | KeepScore::Average))
 }
 
 /// Scores every question of an attempt, and sets the attempt's total score.
@@ -86,18 +91,46 @@ pub(crate) fn rescore_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     mut attempt: QuizAttemptRecord,
+    cause: Cause,
 ) -> Result<QuizAttemptRecord> {
     let quiz = quiz::read(&*tx.store, assignment)?.unwrap_or_default();
     score_attempt(&*tx.store, &quiz, &mut attempt)?;
     grade::check_score(assignment, attempt.score)?;
     attempt_record::put(tx, &attempt);
-    if settle::is_active(&*tx.store)? {
-        settle::answers_scored(tx, assignment, &attempt.user_id)?;
+    if levels::has_score_causes(&*tx.store)? {
+        settle_answers(tx, assignment, &quiz, &attempt, cause)?;
+    } else if settle::is_active(&*tx.store)? {
+        settle::answers_scored(tx, assignment, &attempt.user_id, cause)?;
     } else {
         quiz_grade::enter(tx, assignment, &quiz, &attempt.user_id, true)?;
     }
     attempt_record::notify(tx, &attempt);
     Ok(attempt)
+}
+
+/// Updates the grade after a person has edited the scores or comments of an attempt's written answers.
+fn settle_answers(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    quiz: &QuizRecord,
+    attempt: &QuizAttemptRecord,
+    cause: Cause,
+) -> Result<()> {
+    let user_id = &attempt.user_id;
+    let Some(grade) = grade::grade(&*tx.store, &assignment.assignment_id, user_id)? else {
+        return settle::answers_scored(tx, assignment, user_id, cause);
+    };
+    let cause = match cause {
+        Cause::Details => return Ok(()),
+        Cause::Grader if grade.attempt != attempt.attempt && !may_lower(quiz, attempt) => Cause::Raise,
+        cause => cause,
+    };
+    if !grade.automatic && cause == Cause::Raise && attempt.score <= grade.entered_score {
+        // The person's score for the whole quiz stays, and nothing is left to grade in this attempt.
+        counts::set_needs_grading(tx, assignment, user_id, false)?;
+        return settle::work_changed(tx, assignment, user_id, cause);
+    }
+    settle::answers_scored(tx, assignment, user_id, cause)
 }
 
 /// Stores the attempt as an ordinary submission, so that it counts as submitted, is on time or late, and has a receipt.
@@ -145,16 +178,16 @@ fn format_answers(questions: &[AttemptQuestionRecord]) -> String {
 }
 
 /// Updates a student's grade from their completed attempts, unless the grade was set by hand. A posted grade falls only
-/// if `lower` is set.
+/// if `cause` allows it.
 pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
     user_id: &str,
-    lower: bool,
+    cause: Cause,
 ) -> Result<()> {
     if settle::is_active(&*tx.store)? {
-        settle::work_changed(tx, assignment, user_id, lower)
+        settle::work_changed(tx, assignment, user_id, cause)
     } else {
         quiz_grade::update_grade(tx, assignment, quiz, user_id)
     }

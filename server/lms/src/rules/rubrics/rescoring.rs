@@ -4,18 +4,20 @@
 //! changed grade gets an entry in the audit log.
 
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord, ScheduledRescore, Words,
-    schedule_record::What,
+    AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord, ScheduledRecalculation,
+    ScheduledRescore, Words, schedule_record::What,
 };
 
 use crate::access::context::Tx;
 use crate::records::{anonymous, effective_attempt, grade, rubric};
 use crate::rules::rubrics::score;
-use crate::rules::{schedule, settle};
+use crate::rules::settle::Cause;
+use crate::rules::settle::batches;
+use crate::rules::{checks, schedule, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
-use crate::store::{Order, StoreExt, lookup, tables};
+use crate::store::{Order, StoreExt, levels, lookup, tables};
 
 /// The maximum number of markings per batch.
 const BATCH: usize = 200;
@@ -36,6 +38,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<usize> 
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let rubric = rubric::record(&*tx.store, &assignment)?;
     if rubric.revision != job.revision {
+        follow_points(tx, &ScheduledRescore { lower: false, ..job.clone() })?;
         return Ok(0);
     }
     Ok(rescore_batch(tx, &course, &assignment, &rubric, job)?.scanned)
@@ -70,8 +73,25 @@ pub(crate) fn rescore_batch(
         let next = ScheduledRescore { after_key: last.clone(), ..job.clone() };
         let id = [b"rescore ", &**last].concat();
         schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Rescore(next)) });
+    } else {
+        follow_points(tx, job)?;
     }
     Ok(Rescored { changed, more, scanned: rows.len() })
+}
+
+/// Queues the recalculation for the assignment's new points. It comes last, because it would otherwise take the new
+/// late deduction from totals of the old rubric.
+fn follow_points(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<()> {
+    if job.former_points.is_none() {
+        return Ok(());
+    }
+    let recalculation = ScheduledRecalculation {
+        assignment_ids: vec![job.assignment_id.clone()],
+        former_points: job.former_points,
+        lower: job.lower,
+        ..batches::job(&job.course_id)
+    };
+    Ok(batches::queue(tx, recalculation, None)?)
 }
 
 /// Rescores one marking against the current rubric. Returns true if the grade changed.
@@ -95,6 +115,10 @@ fn rescore(
             score::recalculate(criterion, mark);
         }
     }
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    if has_causes && !grade.as_ref().is_some_and(|it| it.typed_total && it.attempt == marking.attempt) {
+        checks::marks::rescale(tx, assignment, rubric, &mut marking)?;
+    }
     let (points, complete) = score::total(rubric, &marking);
     let is_rubric_grade = score::is_from_marking(grade.as_ref(), &marking);
     let becomes_grade = complete && should_become_grade(tx, &marking, grade.as_ref())?;
@@ -106,8 +130,9 @@ fn rescore(
     }
     let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
     let rubric_grade = grade.as_ref().filter(|_| is_rubric_grade);
-    let grade_changes = match rubric_grade {
+    let mut grade_changes = match rubric_grade {
         None => true,
+        Some(grade) if has_causes => score::total_of(grade) != score,
         Some(grade) if settle::is_active(&*tx.store)? => {
             let is_rescored = grade.entered_score != score || grade.frozen.is_some_and(|it| it.rubric_score.is_some());
             let is_protected = grade.posted && !job.lower;
@@ -136,8 +161,15 @@ fn rescore(
             adjusted_by_user_id: &job.actor_user_id,
             action: "grade.rubric",
             reason,
+            cause: Cause::of_rules(job.lower),
         };
-        score::save_grade(tx, &details, (score, feedback), &marking, grade.as_ref())?;
+        let saved = score::save_grade(tx, &details, (score, feedback), &marking, grade.as_ref())?;
+        if !score::is_from_marking(Some(&saved), &marking) {
+            // The total may not replace the stored grade, so the work stays in the grading queue.
+            score::put(tx, Some(before), &marking)?;
+            return Ok(false);
+        }
+        grade_changes = saved.entered_score == score;
         marking.feedback.clear();
     }
     if marking != *before {

@@ -9,6 +9,7 @@ use lectern_proto::v1::{Criterion, PersonRef, Scoring};
 use crate::access::context::Tx;
 use crate::records::effective_attempt;
 use crate::rules::grading::{self, NewGrade};
+use crate::rules::settle::Cause;
 use crate::rules::{counts, usage};
 use crate::store::keys::key3;
 use crate::store::refusal::Result;
@@ -49,6 +50,11 @@ pub(crate) fn is_from_marking(grade: Option<&GradeRecord>, marking: &MarkingReco
     grade.is_some_and(|grade| grade.by_rubric && grade.attempt == marking.attempt)
 }
 
+/// Returns the rubric total behind a grade. A frozen grade can have a higher score than that.
+pub(crate) fn total_of(grade: &GradeRecord) -> i64 {
+    grade.frozen.and_then(|frozen| frozen.rubric_score).unwrap_or(grade.entered_score)
+}
+
 /// Returns true if a complete marking may set the grade.
 ///
 /// A marking for another attempt must not replace the grade of the attempt that counts.
@@ -85,6 +91,7 @@ pub(crate) struct GradeDetails<'a> {
     pub(crate) adjusted_by_user_id: &'a str,
     pub(crate) action: &'a str,
     pub(crate) reason: &'a dyn Value,
+    pub(crate) cause: Cause,
 }
 
 /// Saves a rubric total and its feedback as the grade, replacing `before`.
@@ -107,6 +114,7 @@ pub(crate) fn save_grade(
         may_post: true,
         action: details.action,
         reason: details.reason,
+        cause: details.cause,
     };
     grading::enter(tx, details.course, details.assignment, details.student, given, before)
 }

@@ -15,9 +15,9 @@ use lectern_proto::v1::{CourseState, EventKind};
 use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::{anonymous, assignment, dates};
+use crate::records::{absence, anonymous, assignment, dates};
 use crate::rules::schedule;
-use crate::rules::settle::facts::{Cause, RuleChange, Rules};
+use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
 use crate::rules::settle::team_limits::{self, TeamLimits};
 use crate::rules::settle::write::{self, Summary};
@@ -31,7 +31,7 @@ const FIRST_BATCH: BatchSize = BatchSize { students: 250, work: 500 };
 const LATER_BATCH: BatchSize = BatchSize { students: 100, work: 100 };
 /// How much each gradebook cell or attempt counts against the work budget that scheduled jobs share. One full batch
 /// uses up that budget, so a submission never waits for more than one batch.
-const WEIGHT: usize = 20;
+pub(crate) const WEIGHT: usize = 20;
 
 /// The limits of one batch.
 #[derive(Clone, Copy)]
@@ -107,8 +107,11 @@ pub(crate) fn queue(
 /// teammates. `lower` says whether they may lower posted grades.
 pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Result<Vec<ScheduledRecalculation>> {
     let index = tx.context.index;
-    let mut jobs: Vec<_> =
-        tx.recalculations.drain(..).map(|job| ScheduledRecalculation { index, lower, ..job }).collect();
+    let mut jobs: Vec<_> = tx
+        .recalculations
+        .drain(..)
+        .map(|job| ScheduledRecalculation { index, lower: lower || job.lower, ..job })
+        .collect();
     let mut follow_ups = Vec::new();
     for job in &jobs {
         let follow_up = team_limits::follow_up(&*tx.store, job)?.filter(|it| !follow_ups.contains(it));
@@ -122,7 +125,7 @@ pub(crate) fn take(tx: &mut Tx<'_, '_>, lower: bool) -> Result<Vec<ScheduledReca
 pub(crate) fn start(tx: &mut Tx<'_, '_>, lower: bool) -> Result<()> {
     let mut work = 0;
     for job in take(tx, lower)? {
-        if !lower && job.user_ids.is_empty() && !job.scores_only {
+        if !job.lower && job.user_ids.is_empty() && !job.scores_only {
             withdraw_consent(tx, &job)?;
         }
         if work < FIRST_BATCH.work {
@@ -222,7 +225,7 @@ pub(crate) fn settle_students(
         }
         visited += 1;
         let is_listed = job.user_ids.is_empty() || job.user_ids.binary_search(&student.user_id).is_ok();
-        if !is_listed || !enrollment::is_graded_student(student) {
+        if !is_listed || !absence::follows_class(&*tx.store, student)? {
             continue;
         }
         let row = Row::read(&*tx.store, &job.course_id, &student.user_id)?;
@@ -252,10 +255,10 @@ fn settle_batch<'a>(
 ) -> Result<()> {
     let lower_since = job.lower.then_some(job.index);
     let change = RuleChange { lower_since, unfreeze: job.unfreeze, former_points: job.former_points };
-    let cause = if job.scores_only { Cause::Refresh } else { Cause::Rules(change) };
+    let trigger = if job.scores_only { Trigger::Refresh } else { Trigger::Rules(change) };
     let (mut summary, mut teams) = (Summary::default(), TeamLimits::default());
     for (user_id, targets) in batch {
-        let student = Student::read(&tx.view(), rules, &mut teams, &user_id, &targets, &cause)?;
+        let student = Student::read(&tx.view(), rules, &mut teams, &user_id, &targets, &trigger)?;
         write::student(tx, course, student, &mut summary)?;
     }
     summary.finish(tx, course)

@@ -7,6 +7,7 @@ use lectern_grading::calendar::Calendar;
 use lectern_grading::derive::{self, Attempt, Bank, Given, Raw, Score, Selection, Source, Work};
 use lectern_grading::late::percent_to_score;
 use lectern_grading::late_rule::Rule;
+use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, CourseRecord, GradeRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
 
@@ -15,22 +16,23 @@ use crate::records::allowances::Book;
 use crate::records::assignment::{self, points_possible};
 use crate::records::checks::{checker, share};
 use crate::records::gradebook_rows::Cell;
+use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, written};
-use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
+use crate::records::{audience, dates, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
+use crate::rules::settle::Cause;
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
-/// The reason for recalculating a student's grade.
-pub(super) enum Cause<'a> {
+/// The event that starts the recalculation of a student's grade.
+pub(super) enum Trigger<'a> {
     /// A grader, a rubric or tests gave this score.
-    Given(&'a GradeRecord),
+    Given(&'a GradeRecord, Cause),
     /// The student's attempts, chosen attempt or quiz result changed. An automatic score is treated as newly entered.
     Work {
-        /// Whether the automatic score may fall even if it is posted.
-        lower: bool,
+        cause: Cause,
         /// Whether the quiz's score replaces a score that a person entered.
         replace_person: bool,
     },
@@ -40,6 +42,20 @@ pub(super) enum Cause<'a> {
     Refresh,
     /// The score is only being explained to a user. Nothing is written.
     Explain,
+}
+
+impl Trigger<'_> {
+    /// Returns the cause of the changes to a grade. `is_target` is false for work that only shares late days with the
+    /// work that changed.
+    pub(super) fn cause(&self, is_target: bool) -> Cause {
+        match *self {
+            // An undo also takes back the late days that the change passed on to other work.
+            Self::Given(_, Cause::Undo) => Cause::Undo,
+            Self::Given(_, cause) | Self::Work { cause, .. } if is_target => cause,
+            Self::Rules(change) => Cause::of_rules(change.lower_since.is_some()),
+            _ => Cause::Rules,
+        }
+    }
 }
 
 /// Options for recalculating grades after a rule change.
@@ -56,6 +72,8 @@ pub(super) struct RuleChange {
 pub(super) struct Rules<'a> {
     pub course: &'a CourseRecord,
     pub policy: GradingPolicy,
+    /// Whether the cluster has reached [`levels::SCORE_CAUSES`].
+    pub has_causes: bool,
     calendar: OnceCell<Calendar>,
     allowances: OnceCell<Book>,
     assignments: OnceCell<Vec<AssignmentRecord>>,
@@ -67,6 +85,7 @@ impl<'a> Rules<'a> {
         Ok(Self {
             course,
             policy,
+            has_causes: levels::has_score_causes(store)?,
             calendar: OnceCell::new(),
             allowances: OnceCell::new(),
             assignments: OnceCell::new(),
@@ -122,14 +141,14 @@ impl<'a> Facts<'a> {
         rules: &Rules<'_>,
         (assignment, cell): (&'a AssignmentRecord, Cell),
         user_id: &str,
-        cause: &Cause<'_>,
+        trigger: &Trigger<'_>,
     ) -> Result<(Self, Work)> {
         let (store, key) = (view.store, key2(&assignment.assignment_id, user_id));
         let mut facts = Self {
             assignment,
             cell,
             grade: store.record(tables::Grades, &key)?,
-            given: if let Cause::Given(record) = cause { Some((*record).clone()) } else { None },
+            given: if let Trigger::Given(record, _) = trigger { Some((*record).clone()) } else { None },
             counted: store.record(tables::Counted, &key)?,
             submissions: BTreeMap::new(),
             quiz_feedback: BTreeMap::new(),
@@ -141,7 +160,7 @@ impl<'a> Facts<'a> {
         let best_counts = newest.is_some_and(|version| checker::settings(&version).best_counts);
         let is_quiz = quiz::is_quiz(assignment);
         let needs_all =
-            is_quiz || best_counts || cell.late_days > 0 || matches!(cause, Cause::Rules(_) | Cause::Explain);
+            is_quiz || best_counts || cell.late_days > 0 || matches!(trigger, Trigger::Rules(_) | Trigger::Explain);
         facts.read_submissions(store, user_id, needs_all)?;
 
         let mut work = Work {
@@ -153,8 +172,8 @@ impl<'a> Facts<'a> {
         };
         facts.add_attempts(store, rules, user_id, &mut work)?;
         if is_quiz {
-            let replace_person = matches!(cause, Cause::Work { replace_person: true, .. });
-            facts.add_quiz(store, user_id, replace_person, &mut work)?;
+            let replace_person = matches!(trigger, Trigger::Work { replace_person: true, .. });
+            facts.add_quiz(store, rules, user_id, replace_person, &mut work)?;
         } else {
             work.selection = facts.selection(&work, best_counts);
             // Test results normally become grades in `checks/scores.rs`. But a rule change can make a different attempt
@@ -162,7 +181,7 @@ impl<'a> Facts<'a> {
             // score and a posted grade can be frozen instead of lowered.
             let is_frozen = facts.given.is_none() && facts.grade.as_ref().is_some_and(|grade| grade.frozen.is_some());
             let reads_results =
-                checker.is_some_and(|checker| !checker.stopped) && (is_frozen || matches!(cause, Cause::Rules(_)));
+                checker.is_some_and(|checker| !checker.stopped) && (is_frozen || matches!(trigger, Trigger::Rules(_)));
             let follows_tests = reads_results && work.given.is_some_and(|given| matches!(given.raw, Raw::Share(..)));
             work.results = follows_tests.then_some(Source::Tests);
             for attempt in work.attempts.iter_mut().filter(|_| best_counts || follows_tests) {
@@ -209,12 +228,12 @@ impl<'a> Facts<'a> {
 
     fn source(&self, grade: &GradeRecord) -> Source {
         let for_submitting = self.assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting);
-        match (grade.automatic, grade.attempt) {
-            (true, 0) => Source::Missing,
-            (true, _) if quiz::is_quiz(self.assignment) && !for_submitting => Source::Quiz,
-            (true, _) => Source::Submitting,
-            _ if grade::is_by_checker(grade) && !grade.by_rubric => Source::Tests,
-            _ => Source::Person,
+        match Origin::of(grade) {
+            Origin::Missing => Source::Missing,
+            Origin::Attempt if quiz::is_quiz(self.assignment) && !for_submitting => Source::Quiz,
+            Origin::Attempt => Source::Submitting,
+            Origin::Tests => Source::Tests,
+            Origin::Typed | Origin::Rubric | Origin::RubricByTests => Source::Person,
         }
     }
 
@@ -284,6 +303,12 @@ impl<'a> Facts<'a> {
             due_ms: dates.as_ref().and_then(|dates| dates.for_submission(&submission.team_id).due_at_ms),
             ..Attempt::default()
         }));
+        for (attempt, submission) in
+            work.attempts.iter_mut().zip(self.submissions.values()).filter(|_| rules.has_causes)
+        {
+            attempt.due_ms =
+                team_dates::due_with_authors(store, rules.course, self.assignment, submission, attempt.due_ms)?;
+        }
         Ok(())
     }
 
@@ -304,7 +329,7 @@ impl<'a> Facts<'a> {
     /// Updates a rubric score that came entirely from automated tests. If a different attempt now counts, uses the
     /// rubric total from that attempt's test results.
     fn follow_rubric_tests(&self, store: &dyn Store, user_id: &str, work: &mut Work) -> StoreResult<()> {
-        let Some(graded) = self.record().filter(|it| it.by_rubric && grade::is_by_checker(it)) else { return Ok(()) };
+        let Some(graded) = self.record().filter(|it| Origin::of(it) == Origin::RubricByTests) else { return Ok(()) };
         let attempt = derive::derive(std::slice::from_ref(&*work), &Bank::new())[0].counted;
         if attempt != graded.attempt
             && let Some(total) = scores::rubric_total(store, self.assignment, user_id, attempt)?
@@ -315,7 +340,14 @@ impl<'a> Facts<'a> {
     }
 
     /// Adds a quiz's results to `work`. The earlier grade is kept while written answers still need manual scoring.
-    fn add_quiz(&mut self, store: &dyn Store, user_id: &str, replace_person: bool, work: &mut Work) -> StoreResult<()> {
+    fn add_quiz(
+        &mut self,
+        store: &dyn Store,
+        rules: &Rules<'_>,
+        user_id: &str,
+        replace_person: bool,
+        work: &mut Work,
+    ) -> StoreResult<()> {
         let keep = quiz::read(store, self.assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default().keep();
         let prefix = key2(&self.assignment.assignment_id, user_id);
         let (mut unscored, last) = (Vec::new(), self.last_attempt());
@@ -328,7 +360,9 @@ impl<'a> Facts<'a> {
             let Some(submitted) = submitted.filter(|_| !attempt::is_in_progress(&taken)) else { continue };
             let marking = written::marking(store, &taken)?;
             (submitted.result, submitted.waived) = (Some(Raw::Points(taken.score)), marking.waive_late);
-            self.quiz_feedback.insert(taken.attempt, marking.feedback);
+            if marking.overall_revision > 0 || !rules.has_causes {
+                self.quiz_feedback.insert(taken.attempt, marking.feedback);
+            }
             if written::unmarked_count(&taken) > 0 {
                 unscored.push(taken.attempt);
             }
@@ -337,7 +371,7 @@ impl<'a> Facts<'a> {
             return Ok(());
         }
         if let Some(next) = unscored.into_iter().find(|number| keep != KeepScore::Latest || *number == last) {
-            let earlier = self.record().filter(|grade| grade.automatic && grade.attempt > 0).map(|grade| Given {
+            let earlier = self.record().filter(|grade| Origin::of(grade) == Origin::Attempt).map(|grade| Given {
                 source: Source::Quiz,
                 attempt: grade.attempt,
                 raw: Raw::Points(grade.entered_score),
@@ -351,7 +385,8 @@ impl<'a> Facts<'a> {
         work.given = work.given.filter(|_| !replace_person);
         work.selection = match keep {
             KeepScore::Latest => Selection::Last,
-            KeepScore::Average => Selection::Mean,
+            KeepScore::Average if rules.has_causes => Selection::Mean,
+            KeepScore::Average => Selection::MeanAsLast,
             KeepScore::Highest | KeepScore::Unspecified => Selection::FirstBest,
         };
         Ok(())
@@ -365,7 +400,10 @@ impl<'a> Facts<'a> {
         if let Some(grade) = self.record()
             && dates::effective(view.store, rules.course, self.assignment, user_id)?.is_missing(settings, view.now_ms)
         {
-            work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(grade.entered_score) };
+            let former = grade.points_possible.filter(|_| rules.has_causes);
+            let scaled = former.and_then(|former| points::share(grade.entered_score, former, work.possible));
+            let adjusted = scaled.unwrap_or(grade.entered_score);
+            work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(adjusted) };
         } else if by_policy.is_some() && !work.excused {
             match missing::classify(view, rules.course, self.assignment, user_id)? {
                 Verdict::Missing => work.missing = by_policy,

@@ -7,7 +7,8 @@ use lectern_proto::v1::{
 };
 
 use crate::fixture::Class;
-use crate::records::{grade, policy};
+use crate::records::{grade, marking, policy, rubric};
+use crate::requests::checks::fixture::{CheckFixture, report};
 use crate::requests::recalculation;
 use crate::store::keys::key2;
 use crate::store::tables::{self, Table};
@@ -48,6 +49,66 @@ pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32,
         ..Default::default()
     };
     class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+/// Sends feedback together with the stored score, as the grading screen does.
+pub(super) fn comment(class: &mut Class, slug: &str, user: &str, feedback: &str) {
+    let grade = stored(class, slug, user).unwrap();
+    let request = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: slug.into(),
+        user: user.into(),
+        score: grade.entered_score,
+        feedback: feedback.into(),
+        attempt: grade.attempt,
+        waive_late: grade.late_waived,
+        base_revision: grade.revision,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+/// Scores one criterion or written answer of Ada's first attempt.
+pub(super) fn mark(class: &mut Class, slug: &str, criterion: &str, points: i64, comment: &str) {
+    let marking =
+        marking::read(&class.world.store, &assignment(class, slug), &class.ada, 1).unwrap().unwrap_or_default();
+    let change = v1::MarkChange {
+        criterion: criterion.into(),
+        points: Some(points * POINT),
+        comment: comment.into(),
+        base_revision: marking.marks.iter().find(|it| it.criterion == criterion).map_or(0, |it| it.revision),
+        ..Default::default()
+    };
+    let request = v1::SetMarksRequest {
+        course: "cs101".into(),
+        assignment: slug.into(),
+        user: "ada".into(),
+        attempt: 1,
+        marks: vec![change],
+        ..Default::default()
+    };
+    class.world.run::<v1::SetMarksResponse>("ines", Body::SetMarks(request)).unwrap();
+}
+
+/// Builds a request that replaces the rubric of `hw1`, without consent.
+pub(super) fn new_rubric(class: &Class, criteria: Vec<v1::Criterion>) -> Request {
+    let base_revision = rubric::record(&class.world.store, &assignment(class, "hw1")).unwrap().revision;
+    Request::SetRubric(v1::SetRubricRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        criteria,
+        base_revision,
+        ..Default::default()
+    })
+}
+
+/// Runs new tests on the only submission, which now gets `points`, and applies the result.
+pub(super) fn rerun(checked: &mut CheckFixture, settings: v1::CheckerSettings, points: i64) {
+    checked.set(settings).unwrap();
+    checked.rerun(v1::RerunAction::Start).unwrap();
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report(points));
+    checked.rerun(v1::RerunAction::Apply).unwrap();
 }
 
 pub(super) fn post(class: &mut Class, slug: &str) {
@@ -125,6 +186,7 @@ pub(super) fn send(class: &mut Class, request: Request) {
         Request::UpdateAssignment(it) => Body::UpdateAssignment(it),
         Request::UpdateGradingPolicy(it) => Body::UpdateGradingPolicy(it),
         Request::SetOverride(it) => Body::SetOverride(it),
+        Request::UpdateEnrollment(it) => Body::UpdateEnrollment(it),
         Request::ImportRoster(it) => Body::ImportRoster(it),
         Request::GiveUnits(it) => Body::GiveUnits(it),
         Request::ExtendForOutage(it) => Body::ExtendForOutage(it),

@@ -7,8 +7,10 @@ use lectern_proto::v1::{ScoreStep, ScoreStepKind};
 
 use crate::access::context::View;
 use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::origin::Origin;
 use crate::records::retention;
-use crate::rules::settle::facts::{Cause, Facts, RuleChange, Rules};
+use crate::rules::settle::Cause;
+use crate::rules::settle::facts::{Facts, RuleChange, Rules, Trigger};
 use crate::rules::settle::team_limits::TeamLimits;
 use crate::store::refusal::Result;
 
@@ -21,6 +23,8 @@ enum Guard {
     Posted,
     /// The grade is already frozen, and stays frozen if the rules would lower it.
     Frozen,
+    /// The grade is posted or frozen, and gets a new score. That must not bring in rules that nobody agreed to.
+    Rescored,
     /// The grade must not change: it was stored below feature level 10, and no rule has changed.
     Fixed,
 }
@@ -35,6 +39,10 @@ pub(super) struct Student<'a> {
     /// The number of the assignment whose attempts or quiz result have just changed, or 0 if there is none. Its
     /// automatic score is treated as newly entered.
     pub new_work: u32,
+    pub causes: Vec<Cause>,
+    /// Whether the score that is being entered was turned down, because its cause may not lower the grade.
+    pub keeps_stored: bool,
+    has_causes: bool,
     guards: Vec<Guard>,
     /// Each assignment's points possible at the time when its grade was stored.
     former_points: Vec<i64>,
@@ -49,13 +57,13 @@ impl<'a> Student<'a> {
         teams: &mut TeamLimits,
         user_id: &str,
         targets: &[&'a AssignmentRecord],
-        cause: &Cause<'_>,
+        trigger: &Trigger<'_>,
     ) -> Result<Self> {
         let course_id = &rules.course.course_id;
         let row = Row::read(view.store, course_id, user_id)?;
         let mut all = Vec::new();
         for &target in targets {
-            let (facts, work) = Facts::read(view, rules, (target, row.cell(target.number)), user_id, cause)?;
+            let (facts, work) = Facts::read(view, rules, (target, row.cell(target.number)), user_id, trigger)?;
             all.push((facts, work, true));
         }
         let involves_bank = all.iter().any(|(facts, work, _)| {
@@ -74,7 +82,7 @@ impl<'a> Student<'a> {
                 for other in rules.assignments(view.store)?.iter().filter(|it| competes(it.number, row.cell(it.number)))
                 {
                     let cell = (other, row.cell(other.number));
-                    let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
+                    let (facts, work) = Facts::read(view, rules, cell, user_id, &Trigger::Refresh)?;
                     all.push((facts, work, false));
                 }
             }
@@ -88,7 +96,10 @@ impl<'a> Student<'a> {
             user_id: user_id.into(),
             cells: Vec::new(),
             works: Vec::new(),
-            new_work: targets.first().filter(|_| matches!(cause, Cause::Work { .. })).map_or(0, |it| it.number),
+            new_work: targets.first().filter(|_| matches!(trigger, Trigger::Work { .. })).map_or(0, |it| it.number),
+            causes: Vec::new(),
+            keeps_stored: false,
+            has_causes: rules.has_causes,
             guards: Vec::new(),
             former_points: Vec::new(),
             bank,
@@ -97,14 +108,15 @@ impl<'a> Student<'a> {
             // Skip work whose submissions have been deleted, because its grade can't be recalculated without them.
             let is_deleted =
                 facts.submissions.is_empty() && (facts.cell.attempts > 0 || retention::is_deleted(rules.course));
-            if is_deleted && facts.given.is_none() && !matches!(cause, Cause::Explain) {
+            if is_deleted && facts.given.is_none() && !matches!(trigger, Trigger::Explain) {
                 continue;
             }
             let changed_from =
-                if let (Cause::Rules(change), true) = (cause, is_target) { change.former_points } else { None };
+                if let (Trigger::Rules(change), true) = (trigger, is_target) { change.former_points } else { None };
             let stored_points = facts.grade.as_ref().and_then(|grade| grade.points_possible);
             student.former_points.push(stored_points.or(changed_from).unwrap_or(work.possible));
-            student.guards.push(guard(&facts, &work, cause, is_target));
+            student.guards.push(guard(rules, &facts, &work, trigger, is_target));
+            student.causes.push(trigger.cause(is_target));
             student.cells.push(facts);
             student.works.push(work);
         }
@@ -120,6 +132,9 @@ impl<'a> Student<'a> {
         // need freezing too. Repeat until no more grades are frozen.
         loop {
             let outcomes = derive::derive(&self.works, &self.bank);
+            if self.limit_new_score(&outcomes) {
+                continue;
+            }
             let falling = |guard: Guard| -> Vec<usize> {
                 let guarded = (0..self.works.len()).filter(|at| self.guards[*at] == guard);
                 guarded.filter(|at| self.falls(*at, &outcomes[*at])).collect()
@@ -132,9 +147,59 @@ impl<'a> Student<'a> {
                 return outcomes;
             }
             for at in frozen {
-                self.works[at].frozen = self.frozen_score(at);
+                self.works[at].frozen = self.raised_score(at, &outcomes[at]).or_else(|| self.frozen_score(at));
             }
         }
+    }
+
+    /// Freezes the score that is being entered if the current rules would take too much from it. Returns true if so.
+    fn limit_new_score(&mut self, outcomes: &[Outcome]) -> bool {
+        let at = self.guards.iter().position(|guard| *guard == Guard::Rescored);
+        let Some(at) = at.filter(|at| self.works[*at].frozen.is_none()) else { return false };
+        let (Some(new), Some(stored)) = (outcomes[at].score, self.cells[at].stored_score()) else { return false };
+        let limit = self.deduction_limit(at, &stored, &new).filter(|limit| *limit < new.deducted);
+        let limited = limit.map(|deducted| Score { deducted, units: stored.units.max(new.units), ..new });
+        self.keeps_stored = self.cells[at].cell.posted
+            && !self.causes[at].may_lower()
+            && self.falls(at, &Outcome { score: limited.or(Some(new)), ..outcomes[at] });
+        self.works[at].frozen = if self.keeps_stored { self.frozen_score(at) } else { limited };
+        self.works[at].frozen.is_some()
+    }
+
+    /// Returns the most that may be deducted from a new score for the same attempt, or `None` if the rules decide.
+    fn deduction_limit(&self, at: usize, stored: &Score, new: &Score) -> Option<i64> {
+        let grade = self.cells[at].grade.as_ref()?;
+        let is_agreed = self.causes[at] == Cause::Consent && grade.frozen.is_none();
+        if is_agreed || (new.attempt, new.waived) != (stored.attempt, stored.waived) {
+            return None;
+        }
+        let work = &self.works[at];
+        let (former, deducted) = grade
+            .unscaled
+            .map_or((self.former_points[at], stored.deducted), |it| (it.points_possible, it.points_deducted));
+        let scale = |score| points::share(score, former, work.possible).unwrap_or(score);
+        // If the rules would take more from the old score than was deducted, the old deduction stays. Both numbers are
+        // rounded, so they may differ in the last digit.
+        let by_rules = work.deduction(&Score { entered: scale(stored.entered), ..*new });
+        let kept = Some(scale(deducted)).filter(|kept| by_rules > kept + 1);
+        let no_loss = (new.entered >= stored.entered).then(|| new.entered - stored.points());
+        kept.into_iter().chain(no_loss).min()
+    }
+
+    /// Returns the score of a frozen grade whose test or quiz result has just risen. It keeps its deduction.
+    fn raised_score(&self, at: usize, outcome: &Outcome) -> Option<Score> {
+        let (stored, new) = self.cells[at].stored_score().zip(outcome.score)?;
+        let is_same_work = self.cells[at].assignment.number == self.new_work
+            && self.former_points[at] == self.works[at].possible
+            && (new.source, new.attempt) == (stored.source, stored.attempt);
+        (self.has_causes && is_same_work && new.entered > stored.entered)
+            .then_some(Score { entered: new.entered, ..stored })
+    }
+
+    /// Returns the former points possible of the grade at index `at`, if they have just changed and it must not fall.
+    pub(super) fn protected_points(&self, at: usize) -> Option<i64> {
+        let is_protected = self.has_causes && self.guards[at] != Guard::Free;
+        Some(self.former_points[at]).filter(|former| is_protected && *former != self.works[at].possible)
     }
 
     /// Returns true if spending an allowance (e.g. late days) on the assignment `changed` can affect how much is left
@@ -198,27 +263,28 @@ impl<'a> Student<'a> {
     }
 }
 
-fn guard(facts: &Facts<'_>, work: &Work, cause: &Cause<'_>, is_target: bool) -> Guard {
+fn guard(rules: &Rules<'_>, facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_>, is_target: bool) -> Guard {
     let Some(grade) = &facts.grade else { return Guard::Free };
     let is_old = grade.points_possible.is_none();
-    let posted = |lower: bool| if grade.posted && !lower { Guard::Posted } else { Guard::Free };
-    match *cause {
-        Cause::Given(_) if is_target => Guard::Free,
+    let posted = |cause: Cause| if grade.posted && !cause.may_lower() { Guard::Posted } else { Guard::Free };
+    let cause = trigger.cause(is_target);
+    match *trigger {
         // Don't protect a score for missing work, because the first attempt must remove it.
-        Cause::Work { .. } if is_target && grade.automatic && grade.attempt == 0 => Guard::Free,
-        Cause::Work { lower, .. } if is_target && (grade.automatic || work.given.is_none()) => posted(lower),
-        Cause::Rules(RuleChange { lower_since, unfreeze, .. }) => {
+        Trigger::Given(..) | Trigger::Work { .. } if is_target && Origin::of(grade) == Origin::Missing => Guard::Free,
+        Trigger::Given(..) if is_target => {
+            let is_protected = (grade.posted || grade.frozen.is_some()) && cause != Cause::Undo;
+            if is_protected && rules.has_causes { Guard::Rescored } else { Guard::Free }
+        }
+        Trigger::Work { .. } if is_target && (grade.automatic || work.given.is_none()) => posted(cause),
+        Trigger::Rules(RuleChange { lower_since, unfreeze, .. }) => {
             // If this recalculation may lower grades, only respect freezes from before it started. A later command may
             // have frozen the grade merely because the recalculation hadn't reached it yet.
             let is_frozen = grade.frozen.is_some_and(|frozen| lower_since.is_none_or(|since| frozen.index < since));
-            if (is_old || is_frozen) && !(unfreeze && is_target) {
-                Guard::Frozen
-            } else {
-                posted(lower_since.is_some())
-            }
+            if (is_old || is_frozen) && !(unfreeze && is_target) { Guard::Frozen } else { posted(cause) }
         }
         _ if is_old => Guard::Fixed,
         _ if grade.frozen.is_some() => Guard::Frozen,
-        _ => posted(false),
+        Trigger::Given(..) => posted(cause),
+        _ => posted(Cause::Rules),
     }
 }

@@ -13,7 +13,7 @@ use lectern_proto::internal::v1::ScheduledRecalculation;
 use crate::access::context::View;
 use crate::records::gradebook_rows::Row;
 use crate::records::{assignment, late_rules, policy, team};
-use crate::rules::settle::facts::{Cause, Facts, Rules};
+use crate::rules::settle::facts::{Facts, Rules, Trigger};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, limits, tables};
@@ -68,7 +68,7 @@ impl Member {
         // Don't filter by the gradebook's `late` flags. They are stale until the recalculation reaches this member.
         for assignment in rules.assignments(view.store)?.iter().filter(|it| row.cell(it.number).attempts > 0) {
             let cell = (assignment, row.cell(assignment.number));
-            let (facts, work) = Facts::read(view, rules, cell, user_id, &Cause::Refresh)?;
+            let (facts, work) = Facts::read(view, rules, cell, user_id, &Trigger::Refresh)?;
             if facts.submissions.is_empty() && facts.cell.spends_late_days() {
                 // The submissions were deleted, but the late days spent on them aren't refunded.
                 let allowance = late_rules::settings(view.store, &rules.policy, assignment)?.allowance;

@@ -20,7 +20,7 @@ use crate::store::tables::Table;
 
 /// Returns a class in which Ada and Bob submitted `hw1` a day late, with a deduction of 20 % per day. Both have 90
 /// points minus a deduction of 20. Only Ada's grade is posted.
-fn late_class(level: u32) -> Class {
+pub(super) fn late_class(level: u32) -> Class {
     let mut class = Class::new();
     class.world.set_feature_level(level);
     class.assignment("hw1", 100, |_| {});
@@ -35,11 +35,11 @@ fn late_class(level: u32) -> Class {
     class
 }
 
-fn both(class: &Class) -> [(i64, bool); 2] {
+pub(super) fn both(class: &Class) -> [(i64, bool); 2] {
     ["ada", "bob"].map(|user| score(class, "hw1", user).unwrap())
 }
 
-fn rule(how: How) -> Request {
+pub(super) fn rule(how: How) -> Request {
     Request::ChangeGrades(v1::ChangeGradesRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -80,7 +80,7 @@ fn posted_grade_is_lowered_only_if_allowed() {
 fn only_some_changes_unfreeze_grade() {
     type Change = fn(&mut Class);
     let changes: [(Change, _); 6] = [
-        (|class| set_grade(class, "hw1", "ada", 1, 91, false), (61, false)),
+        (|class| set_grade(class, "hw1", "ada", 1, 91, false), (71, true)),
         (|class| drop(apply(class, |class| new_policy(class, daily(10, 0), false))), (80, false)),
         (|class| drop(apply(class, |_| recalculate(true))), (60, false)),
         (|class| drop(apply(class, |_| recalculate(false))), (70, true)),
@@ -88,7 +88,7 @@ fn only_some_changes_unfreeze_grade() {
         (|class| drop(apply(class, |_| rule(How::Add(5 * POINT)))), (75, true)),
     ];
     for (at, (change, expected)) in changes.into_iter().enumerate() {
-        let mut class = late_class(10);
+        let mut class = late_class(11);
         class.set_policy(daily(30, 0)).unwrap();
         change(&mut class);
         assert_eq!(both(&class)[0], expected, "change {at}");
@@ -231,7 +231,7 @@ fn switching_attempt_lowers_grade_only_if_allowed() {
 }
 
 /// Returns a fixture in which automated tests score the whole rubric of `hw1`, along with the checker's settings.
-fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
+pub(super) fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
     let mut checked = CheckFixture::without_checker();
     let rubric = v1::SetRubricRequest {
         course: "cs101".into(),
@@ -393,7 +393,8 @@ fn regrade_uses_corrected_answer_key() {
 #[test]
 fn regrade_accepts_score_before_or_after_deduction() {
     // The team is a day late, and only Bob has a late day left.
-    for (score, entered_score, expected) in [(Some(9), None, [9, 9]), (None, Some(9), [7, 9])] {
+    for (score, entered_score, expected) in [(Some(7), None, [7, 9]), (Some(9), None, [9, 10]), (None, Some(9), [7, 9])]
+    {
         let mut class = Class::new();
         class.team_up();
         class.submit_as_team("hw1");
@@ -487,11 +488,11 @@ fn points_for_submitting_are_awarded_automatically() {
     assert_eq!(both(&class), [(10, true), (4, false)]);
 }
 
-/// Returns `late_class` with 600 more students. Each has a posted grade of 90 points minus a deduction of 20.
-fn large_class() -> Class {
-    let mut class = late_class(10);
+/// Returns `late_class` with `more` students. Each has a posted grade of 90 points minus a deduction of 20.
+pub(super) fn large_class(level: u32, more: usize) -> Class {
+    let mut class = late_class(level);
     let course_id = class.course_id.clone();
-    for at in 0..600 {
+    for at in 0..more {
         let name = format!("s{at}");
         let user_id = class.world.person(&name, AccountRights::default());
         class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
@@ -504,7 +505,7 @@ fn large_class() -> Class {
 
 #[test]
 fn large_course_is_recalculated_in_batches() {
-    let mut class = large_class();
+    let mut class = large_class(10, 600);
     let is_pending = |it: &Class| recalculation::is_pending(&it.world.store, &it.course_id, it.world.now_ms).unwrap();
     let request = new_policy(&class, daily(30, 0), true);
     assert_eq!(preview(&class, std::slice::from_ref(&request)).down, 602);

@@ -6,24 +6,54 @@ use std::collections::BTreeMap;
 use lectern_grading::derive::{Outcome, Score, Selection, Source, Work};
 use lectern_proto::internal::v1::{
     AssignmentRecord, CountedRecord, CourseRecord, FrozenRecord, GradeRecord, JudgementRecord, SubmissionRecord,
+    UnscaledRecord,
 };
 use lectern_proto::v1::{EventKind, ResultsWhen};
 
 use crate::access::context::{Audience, Tx};
 use crate::records::gradebook_rows::Cell;
+use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{effective_attempt, grade};
+use crate::rules::settle::cause::{Cause, Verdict};
 use crate::rules::settle::facts::Facts;
 use crate::rules::settle::student::Student;
-use crate::rules::{anonymity, audit, checks, counts, deadline_sweep, gradebook_cells, missing, usage};
+use crate::rules::{anonymity, audit, checks, counts, deadline_sweep, gradebook_cells, missing, stored_files, usage};
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
+use crate::store::tables::Table;
 use crate::store::words::{Value, trail};
-use crate::store::{StoreResult, lookup, tables};
+use crate::store::{Order, StoreResult, decode, levels, lookup, tables};
 
 /// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the
-/// caller is responsible for the recalculation.
+/// caller is responsible for the recalculation. If `cause` doesn't allow the change, the stored score stays.
 pub(crate) fn put_grade(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    before: Option<&GradeRecord>,
+    after: &GradeRecord,
+    cause: Cause,
+) -> StoreResult<()> {
+    if admit(tx, assignment, before, Some(after), cause)? { store(tx, assignment, before, after) } else { Ok(()) }
+}
+
+/// Returns true if `cause` allows a change. Freezes the grade if the change lacks consent.
+fn admit(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    before: Option<&GradeRecord>,
+    after: Option<&GradeRecord>,
+    cause: Cause,
+) -> StoreResult<bool> {
+    let Some(before) = before.filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES) else { return Ok(true) };
+    let verdict = cause.judge(before, after);
+    if verdict == Verdict::Freeze {
+        store(tx, assignment, Some(before), &GradeRecord { frozen: Some(frozen_mark(tx, before)), ..before.clone() })?;
+    }
+    Ok(verdict == Verdict::Allow)
+}
+
+fn store(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     before: Option<&GradeRecord>,
@@ -40,19 +70,31 @@ pub(crate) fn put_grade(
 
 /// Removes a grade, but remembers its revision so that the next grade continues the numbering. Otherwise a grader who
 /// loaded the removed grade could pass the revision check and overwrite the next one.
+///
+/// Returns false if `cause` doesn't allow the removal.
 pub(crate) fn remove_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     before: Option<&GradeRecord>,
-) -> Result<()> {
+    cause: Cause,
+) -> Result<bool> {
+    if !admit(tx, assignment, before, None, cause)? {
+        return Ok(false);
+    }
+    if let Some(before) = before.filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES) {
+        for file_id in &before.feedback_file_ids {
+            stored_files::delete_file(tx, file_id)?;
+        }
+    }
     let assignment_id = &*assignment.assignment_id;
     let revision = grade::next_revision(&*tx.store, assignment_id, user_id, before)?;
     tx.delete(tables::Grades, key2(assignment_id, user_id));
     tx.put_raw(tables::RemovedGrades, key2(assignment_id, user_id), revision.to_be_bytes().into());
     counts::grade_removed(tx, assignment, user_id, before)?;
     let has_work = effective_attempt::attempt(&*tx.store, assignment_id, user_id)? > 0;
-    Ok(counts::set_needs_grading(tx, assignment, user_id, has_work)?)
+    counts::set_needs_grading(tx, assignment, user_id, has_work)?;
+    Ok(true)
 }
 
 /// Collects the changes to missing-work scores in a batch of students. Audit entries and the next check for missing
@@ -98,8 +140,17 @@ pub(super) fn student<'a>(
     for (at, outcome) in outcomes.into_iter().enumerate() {
         let facts = &student.cells[at];
         let is_new_work = facts.assignment.number == student.new_work;
-        let writer =
-            Writer { course, user_id: &student.user_id, facts, work: &student.works[at], outcome, is_new_work };
+        let writer = Writer {
+            course,
+            user_id: &student.user_id,
+            facts,
+            work: &student.works[at],
+            outcome,
+            is_new_work,
+            cause: student.causes[at],
+            keeps_stored: student.keeps_stored,
+            protected_points: student.protected_points(at),
+        };
         writer.write(tx, student.is_fixed(at), summary)?;
     }
     Ok(())
@@ -114,6 +165,11 @@ struct Writer<'w, 'a> {
     outcome: Outcome,
     /// Whether the student's work has just changed.
     is_new_work: bool,
+    cause: Cause,
+    /// See [`Student::keeps_stored`].
+    keeps_stored: bool,
+    /// See [`Student::protected_points`].
+    protected_points: Option<i64>,
 }
 
 impl<'a> Writer<'_, 'a> {
@@ -231,8 +287,8 @@ impl<'a> Writer<'_, 'a> {
             return Ok(());
         }
         match &after {
-            Some(after) => put_grade(tx, assignment, before, after)?,
-            None => remove_grade(tx, assignment, user_id, before)?,
+            Some(after) => put_grade(tx, assignment, before, after, self.cause)?,
+            None => remove_grade(tx, assignment, user_id, before, self.cause).map(drop)?,
         }
         if facts.given.is_some() {
             return Ok(());
@@ -242,7 +298,7 @@ impl<'a> Writer<'_, 'a> {
             usage::free_text(tx, &assignment.course_id, None, feedback[0])?;
             usage::add_text(tx, &assignment.course_id, None, feedback[1])?;
         }
-        let is_missing = |grade: &GradeRecord| grade.automatic && grade.attempt == 0;
+        let is_missing = |grade: &GradeRecord| Origin::of(grade) == Origin::Missing;
         match (before, &after) {
             (None, Some(after)) if is_missing(after) => {
                 let work = summary.of(assignment);
@@ -274,7 +330,14 @@ impl<'a> Writer<'_, 'a> {
             ..record
         };
         if let Some(given) = &self.facts.given {
-            return Ok(priced(given.clone()));
+            let Some(before) = self.facts.grade.as_ref().filter(|_| self.work.frozen.is_some()) else {
+                return Ok(priced(given.clone()));
+            };
+            let is_same_rubric = given.by_rubric && before.by_rubric && given.attempt == before.attempt;
+            let rubric_score = (self.keeps_stored && is_same_rubric).then_some(given.entered_score);
+            let frozen = Some(FrozenRecord { rubric_score, ..frozen_mark(tx, before) });
+            let base = if self.keeps_stored && !is_same_rubric { before } else { given };
+            return Ok(GradeRecord { frozen, ..priced(base.clone()) });
         }
         let stored = self.facts.stored_score();
         let feedback = self.facts.quiz_feedback.get(&score.attempt).filter(|_| score.source == Source::Quiz);
@@ -285,12 +348,21 @@ impl<'a> Writer<'_, 'a> {
                 && (self.work.frozen.is_some() || (is_same_work && feedback.is_none_or(|it| *it == before.feedback)))
         };
         let Some(before) = self.facts.grade.as_ref().filter(is_same_grade) else {
-            return Ok(priced(self.automatic_record(tx, score.source, feedback.cloned().unwrap_or_default())?));
+            let feedback = feedback.or_else(|| self.comment(tx)).cloned().unwrap_or_default();
+            return Ok(priced(self.automatic_record(tx, score.source, feedback)?));
         };
         let mut after = priced(before.clone());
         if self.work.frozen.is_some() {
-            after.frozen = before.frozen.or(Some(FrozenRecord { index: frozen_index(tx, before), rubric_score: None }));
+            after.frozen = Some(frozen_mark(tx, before));
         }
+        after.unscaled = match self.protected_points {
+            Some(points_possible) if grade::is_typed(&*tx.store, self.facts.assignment, before)? => {
+                let unscaled = UnscaledRecord { points_possible, points_deducted: before.points_deducted };
+                before.unscaled.or(Some(unscaled)).filter(|it| it.points_possible != self.work.possible)
+            }
+            _ if self.cause == Cause::Consent && after.frozen.is_none() => None,
+            _ => before.unscaled.filter(|_| after.points_deducted <= before.points_deducted),
+        };
         let result =
             |grade: &GradeRecord| (grade.entered_score, grade.points_deducted, grade.attempt, grade.late_waived);
         if result(before) != result(&after) {
@@ -301,6 +373,12 @@ impl<'a> Writer<'_, 'a> {
             (after.revision, after.graded_at_ms) = (before.revision + 1, tx.now_ms());
         }
         Ok(after)
+    }
+
+    /// Returns the feedback that outlasts a new automatic score. Feedback on written answers stays with its attempt.
+    fn comment(&self, tx: &Tx<'_, '_>) -> Option<&String> {
+        let before = self.facts.grade.as_ref().filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES)?;
+        (before.attempt > 0 && !self.facts.quiz_feedback.contains_key(&before.attempt)).then_some(&before.feedback)
     }
 
     /// Builds a new automatic grade, without its score.
@@ -331,14 +409,26 @@ impl<'a> Writer<'_, 'a> {
     }
 }
 
-/// Returns the log index to record when freezing this grade. An already frozen grade keeps its index, and a grade from
-/// below feature level 10 gets 0.
-pub(super) fn frozen_index(tx: &Tx<'_, '_>, grade: &GradeRecord) -> u64 {
-    match (grade.frozen, grade.points_possible) {
-        (Some(frozen), _) => frozen.index,
-        (None, Some(_)) => tx.context.index,
-        (None, None) => 0,
+/// Returns the mark that freezes this grade. An already frozen grade keeps its mark, and a grade from below feature
+/// level 10 gets the log index 0.
+pub(super) fn frozen_mark(tx: &Tx<'_, '_>, grade: &GradeRecord) -> FrozenRecord {
+    let index = if grade.points_possible.is_some() { tx.context.index } else { 0 };
+    grade.frozen.unwrap_or(FrozenRecord { index, rubric_score: None })
+}
+
+/// Makes the grades that this log entry has frozen so far count as frozen by the previous one. The consent of the
+/// entry's own command then doesn't cover them.
+pub(crate) fn backdate_freezes(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
+    let index = tx.context.index;
+    let changed = tx.store.changes(Table::Grades, &[], None, Order::Ascending).filter_map(|(_, bytes)| bytes);
+    let grades: Vec<GradeRecord> = changed.map(|bytes| decode(Table::Grades, bytes)).collect::<StoreResult<_>>()?;
+    for mut grade in grades {
+        if let Some(frozen) = grade.frozen.as_mut().filter(|frozen| frozen.index == index) {
+            frozen.index = index.saturating_sub(1);
+            tx.put(tables::Grades, key2(&grade.assignment_id, &grade.user_id), &grade);
+        }
     }
+    Ok(())
 }
 
 /// Audits a grade that the rules have changed, frozen or unfrozen, and notifies watchers.

@@ -1,0 +1,52 @@
+//! The periods in which somebody was not a student of a course.
+//!
+//! Work that falls due in such a period is never missing. The scores that a student already has keep following the
+//! class's rules, curves and team grades, so that leaving and returning changes none of them.
+
+use lectern_proto::internal::v1::{AbsenceRecord, EnrollmentRecord};
+
+use crate::access::enrollment;
+use crate::store::{Store, StoreResult, levels};
+
+/// The number of absences that an enrolment keeps. Older ones are merged.
+const KEPT: usize = 16;
+
+/// Returns true if the student had not joined yet at `at_ms`, or had left.
+pub(crate) fn was_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
+    if student.absences.is_empty() {
+        return at_ms < student.back_at_ms.unwrap_or(student.created_at_ms);
+    }
+    let covers = |it: &AbsenceRecord| it.from_ms <= at_ms && it.until_ms.is_none_or(|until_ms| at_ms < until_ms);
+    at_ms < student.created_at_ms || student.absences.iter().any(covers)
+}
+
+/// Returns the absences to store when an enrolment changes from `before` to `after`.
+pub(crate) fn after_change(before: &EnrollmentRecord, after: &EnrollmentRecord, now_ms: i64) -> Vec<AbsenceRecord> {
+    let mut absences = periods(before);
+    match (enrollment::is_current_student(before), enrollment::is_current_student(after)) {
+        (true, false) => absences.push(AbsenceRecord { from_ms: now_ms + 1, until_ms: None }),
+        (false, true) => {
+            let from_ms = absences.pop_if(|it| it.until_ms.is_none()).map_or(0, |it| it.from_ms);
+            absences.push(AbsenceRecord { from_ms, until_ms: Some(now_ms) });
+        }
+        _ => {}
+    }
+    if absences.len() > KEPT {
+        let oldest = absences.remove(0);
+        absences[0].from_ms = oldest.from_ms;
+    }
+    absences
+}
+
+/// Returns true if changes to the whole class's scores reach the scores that this member has.
+pub(crate) fn follows_class(store: &dyn Store, member: &EnrollmentRecord) -> StoreResult<bool> {
+    Ok(enrollment::is_graded_student(member) || levels::has_score_causes(store)?)
+}
+
+/// Returns the absences. Below feature level 11 only the last return is stored, and all time before it counts as absent.
+fn periods(student: &EnrollmentRecord) -> Vec<AbsenceRecord> {
+    match student.back_at_ms {
+        until_ms @ Some(_) if student.absences.is_empty() => vec![AbsenceRecord { from_ms: 0, until_ms }],
+        _ => student.absences.clone(),
+    }
+}

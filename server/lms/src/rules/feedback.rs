@@ -1,0 +1,73 @@
+//! Saves feedback on a grade without touching its score, its origin or its frozen state.
+
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
+use lectern_proto::v1;
+
+use crate::access::context::Tx;
+use crate::records::quizzes::written;
+use crate::records::{grade, marking};
+use crate::rules::rubrics::score;
+use crate::rules::settle::{self, Cause};
+use crate::rules::{grading, usage};
+use crate::store::levels;
+use crate::store::refusal::Result;
+use crate::store::words::Value;
+
+/// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
+///
+/// If it repeats the feedback too, the grader means the score, and it becomes theirs.
+pub(crate) fn is_alone(tx: &Tx<'_, '_>, before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {
+    tx.context.feature_level >= levels::SCORE_CAUSES
+        && (request.score, request.attempt, request.waive_late)
+            == (before.entered_score, before.attempt, before.late_waived)
+        && request.feedback != before.feedback
+        && (request.only_this_student || !before.own)
+}
+
+/// New feedback for one student.
+pub(crate) struct Feedback<'a> {
+    pub(crate) course: &'a CourseRecord,
+    pub(crate) assignment: &'a AssignmentRecord,
+    pub(crate) student: &'a v1::PersonRef,
+    pub(crate) text: &'a str,
+    pub(crate) reason: &'a dyn Value,
+}
+
+impl Feedback<'_> {
+    /// Stores the feedback with the grade, and with the rubric scores or written answers of the graded attempt.
+    pub(crate) fn save(&self, tx: &mut Tx<'_, '_>, before: &GradeRecord) -> Result<GradeRecord> {
+        let GradeRecord { user_id, attempt, .. } = before;
+        let stored = marking::read(&*tx.store, self.assignment, user_id, *attempt)?;
+        if stored.is_some() || written::attempt(&*tx.store, self.assignment, user_id, *attempt)?.is_some() {
+            let mut marking = stored
+                .clone()
+                .unwrap_or_else(|| marking::new_marking(self.assignment, user_id, *attempt, Some(before)));
+            marking.overall_revision += 1;
+            if !before.by_rubric {
+                marking.feedback = self.text.into();
+            }
+            score::put(tx, stored.as_ref(), &marking)?;
+        }
+        self.save_with_grade(tx, before)
+    }
+
+    /// Stores the feedback with the grade only.
+    pub(crate) fn save_with_grade(&self, tx: &mut Tx<'_, '_>, before: &GradeRecord) -> Result<GradeRecord> {
+        let after = GradeRecord {
+            feedback: self.text.into(),
+            revision: before.revision + 1,
+            graded_at_ms: tx.now_ms(),
+            given_at_ms: Some(grade::given_at_ms(before)),
+            given_revision: None,
+            // The score is still that of the earlier revision, so the bulk change that set it can still be undone.
+            restored_revision: before.restored_revision.or(before.given_revision).or(Some(before.revision)),
+            ..before.clone()
+        };
+        usage::free_text(tx, &self.course.course_id, None, before.feedback.len())?;
+        usage::add_text(tx, &self.course.course_id, None, after.feedback.len())?;
+        settle::put_grade(tx, self.assignment, Some(before), &after, Cause::Details)?;
+        let report = grading::Report { student: self.student, action: "grade.set", reason: self.reason };
+        report.write(tx, self.course, self.assignment, Some(before), &after)?;
+        Ok(after)
+    }
+}
