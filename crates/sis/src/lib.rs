@@ -19,8 +19,8 @@ mod teams;
 
 pub use files::{File, FileError, Note};
 pub use grades::{
-    Assignment, Course, Criterion, CriterionScores, Eligibility, Excuse, Filled, Grades, Score, Student, fill_grades,
-    read_grades,
+    Assignment, Course, Criterion, CriterionScores, DEDUCTION_COLUMN, Eligibility, Excuse, Filled, Grades, Score,
+    Student, fill_grades, read_grades,
 };
 pub use people::{People, Person, read_people};
 pub use roster::{Enrollment, Role, Roster, read_roster};

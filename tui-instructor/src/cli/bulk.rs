@@ -31,7 +31,8 @@ pub enum BulkCommand {
     },
     /// Export an assignment's scores by criterion or question.
     ///
-    /// You can edit the file and read it with `grade import`. Columns that are marked `(read only)` are ignored.
+    /// You can edit the file and read it with `grade import`. Columns that are marked `(read only)` are ignored. The
+    /// scores are before late deductions, and the column `late deduction` tells the import so.
     Export {
         /// The assignment, such as `cs101/midterm`.
         assignment: AssignmentRef,

@@ -10,7 +10,7 @@ use lectern_cli::quiz::is_quiz;
 use lectern_cli::{Error, Result, Session, assignment, format, text};
 use lectern_client::{BadRow, Code};
 use lectern_proto::v1;
-use lectern_sis::{Criterion, CriterionScores, File, Note};
+use lectern_sis::{Criterion, CriterionScores, DEDUCTION_COLUMN, File, Note};
 use lectern_table::{Table, to_csv};
 
 use super::bulk::escape_cell;
@@ -41,6 +41,37 @@ impl CriteriaImport {
         response.changes.extend(self.changes.iter().cloned());
         response.changed += u32::try_from(self.changes.len()).unwrap_or(u32::MAX);
         response.unchanged += self.unchanged;
+    }
+
+    /// Adds a row for each teammate who shares a changed score. If members' lines give different scores, the first
+    /// counts. Returns the changes that are left out, each with the username of the teammate who came first.
+    fn share_with_teams(&mut self, summaries: &[v1::SubmissionSummary]) -> Vec<(v1::GradeChange, String)> {
+        let shared = summaries.iter().filter(|it| it.grade.as_ref().is_none_or(|grade| !grade.own));
+        let teams: BTreeMap<String, (&v1::Team, u32)> = shared
+            .filter_map(|it| Some((username(it), (it.team.as_ref()?, it.counted.map_or(0, |it| it.attempt)))))
+            .collect();
+        let mut first: BTreeMap<(&str, u32, String), (Option<i64>, String)> = BTreeMap::new();
+        let mut left_out = Vec::new();
+        for change in std::mem::take(&mut self.changes) {
+            let student = change.student.clone().unwrap_or_default();
+            let Some(&(team, attempt)) = teams.get(&student.username) else {
+                self.changes.push(change);
+                continue;
+            };
+            let key = (team.team_id.as_str(), attempt, change.assignment_slug.clone());
+            if let Some((after, teammate)) = first.get(&key) {
+                for request in self.requests.iter_mut().filter(|request| request.user == student.user_id) {
+                    request.marks.retain(|mark| !change.assignment_slug.ends_with(&format!(" {}", mark.criterion)));
+                }
+                left_out.extend((*after != change.after).then(|| (change, teammate.clone())));
+                continue;
+            }
+            first.insert(key, (change.after, student.username));
+            let members = team.members.iter().filter(|it| teams.get(&it.username) == Some(&(team, attempt)));
+            self.changes.extend(members.map(|it| v1::GradeChange { student: Some(it.clone()), ..change.clone() }));
+        }
+        self.requests.retain(|request| !request.marks.is_empty());
+        left_out
     }
 }
 
@@ -117,6 +148,11 @@ pub async fn plan(
         );
     }
     if !import.requests.is_empty() {
+        let name = AssignmentRef { course: course.into(), assignment: assignment.into() };
+        for (change, teammate) in import.share_with_teams(&summaries(&name, false, session).await?) {
+            let message = format!("shares {} with {teammate}, whose line comes first", change.assignment_slug);
+            notes.push(note(change.line, &change.student.unwrap_or_default().username, message, true));
+        }
         let message = "`grade undo` doesn't undo scores by criterion; `grade export` saves the current ones";
         notes.push(note(0, "", message.into(), false));
     }
@@ -266,8 +302,9 @@ fn username(summary: &v1::SubmissionSummary) -> String {
 }
 
 impl ScoreTable {
-    /// Formats the table as CSV. The last column holds the total score before any late deduction. If there are columns
-    /// for criteria or questions, the total is their sum, and is marked as read-only.
+    /// Formats the table as CSV. The column `score` holds the total score before any late deduction. If there are columns
+    /// for criteria or questions, the total is their sum, and is marked as read-only. Otherwise, if any work is
+    /// late, a last column shows the deductions, which tells an import that they still apply.
     fn to_csv(&self) -> Vec<u8> {
         let read_only = |is_editable: bool| if is_editable { "" } else { READ_ONLY };
         let mut header = vec!["student".to_owned(), "name".to_owned()];
@@ -275,11 +312,16 @@ impl ScoreTable {
             escape_cell(&format!("{} ({}){}", criterion.title, criterion.key, read_only(*is_editable)))
         }));
         header.push(format!("score{}", read_only(self.columns.is_empty())));
+        let deduction = |summary: &v1::SubmissionSummary| summary.grade.as_ref().map(|grade| grade.points_deducted);
+        let shows_deductions =
+            self.columns.is_empty() && self.rows.iter().any(|(it, _)| it.late || deduction(it) > Some(0));
+        header.extend(shows_deductions.then(|| DEDUCTION_COLUMN.to_owned()));
         let mut rows: Vec<Vec<String>> = Vec::new();
         for (summary, scores) in &self.rows {
             let person = summary.submitter.clone().unwrap_or_default();
             let points = self.columns.iter().map(|(criterion, _)| scores.get(&criterion.key).copied());
             let points = points.chain([summary.grade.as_ref().map(|grade| grade.entered_score)]);
+            let points = points.chain(shows_deductions.then(|| deduction(summary)));
             let points = points.map(|points| points.map(format::points).unwrap_or_default());
             rows.push([escape_cell(&person.username), escape_cell(&person.name)].into_iter().chain(points).collect());
         }
@@ -314,6 +356,31 @@ mod tests {
         let grades = read_grades(&File { name: "exam.csv".into(), bytes }, &course, Some(&exam)).unwrap();
         assert_eq!(grades.by_criterion[0].scores, scores);
         assert!(grades.csv.is_empty() && grades.notes.is_empty(), "{grades:?}");
+    }
+
+    #[test]
+    fn export_of_late_work_says_that_scores_are_before_deductions() {
+        let grade = Some(v1::Grade { entered_score: 9 * POINT, points_deducted: 2 * POINT, ..v1::Grade::default() });
+        let rows = vec![(v1::SubmissionSummary { grade, ..Default::default() }, BTreeMap::new())];
+        let csv = String::from_utf8(ScoreTable { columns: Vec::new(), rows }.to_csv()).unwrap();
+        assert_eq!(csv.lines().collect::<Vec<_>>(), ["student,name,score,late deduction (read only)", ",,9,2"]);
+    }
+
+    #[test]
+    fn preview_lists_teammates_and_first_line_counts() {
+        let members = ["ada", "bob", "cy"].map(|name| v1::PersonRef { username: name.into(), ..Default::default() });
+        let team = Some(v1::Team { members: members.to_vec(), ..Default::default() });
+        let summaries =
+            members.map(|it| v1::SubmissionSummary { submitter: Some(it), team: team.clone(), ..Default::default() });
+        let mut import = CriteriaImport::default();
+        for (name, points) in [("ada", 5), ("bob", 7)] {
+            let scores = vec![("q1".into(), points)];
+            let student = CriterionScores { line: 2, student_id: name.into(), username: name.into(), scores };
+            plan_student(("cs101", "exam"), &student, &v1::Marking::default(), &criteria(), &mut import);
+        }
+        let left_out = import.share_with_teams(&summaries);
+        assert_eq!(import.changes.iter().map(|it| it.after).collect::<Vec<_>>(), [Some(5); 3]);
+        assert_eq!((import.requests.len(), left_out.len(), &*left_out[0].1), (1, 1, "ada"));
     }
 
     #[test]

@@ -7,10 +7,15 @@ use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::{Error, Result, Session, assignment, course, pages};
 use lectern_client::BadRow;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType, change_grades_request::What};
-use lectern_sis::{Assignment, Course, Eligibility, Excuse, File, Grades, Note, Student, read_grades};
+use lectern_sis::{
+    Assignment, Course, DEDUCTION_COLUMN, Eligibility, Excuse, File, Grades, Note, Student, read_grades,
+};
 
 use super::criteria::{self, CriteriaImport};
 use super::{gradebook, overrides, registrar};
+
+/// The feature level from which the server can import scores before late deductions.
+const BEFORE_DEDUCTIONS_LEVEL: u32 = 11;
 
 /// The changes that a grade file asks for.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -36,8 +41,14 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         let name = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
         named.criteria = criteria::importable(&name, info.is_quiz, file, session).await?;
     }
-    let Grades { mut csv, by_criterion, excuses, mut notes } =
+    let Grades { mut csv, before_deductions, by_criterion, excuses, mut notes } =
         read_grades(file, &info.course, info.named.as_ref()).map_err(registrar::bad_file)?;
+    if before_deductions && !session.has_feature_level(BEFORE_DEDUCTIONS_LEVEL).await? {
+        return Err(Error::usage(format!(
+            "the file's scores are before late deductions, which needs a server of version 0.4; to import them as \
+             final scores, delete the column `{DEDUCTION_COLUMN}`"
+        )));
+    }
     if !all_or_nothing && !csv.is_empty() {
         notes.extend(drop_refused_rows(&mut csv, scope, &file.name, session).await?);
     }

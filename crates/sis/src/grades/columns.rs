@@ -37,8 +37,7 @@ const IDS: [&str; 22] = [
 const FULL_NAMES: [&str; 4] = ["student", "full name", "name", "student name"];
 const FIRST_NAMES: [&str; 4] = ["first name", "firstname", "given name", "vorname"];
 const LAST_NAMES: [&str; 4] = ["last name", "lastname", "surname", "nachname"];
-/// Headers of score columns, used when the assignment is already known. The first match in this list wins. Raw scores
-/// come first because Lectern applies the course's own late policy to the imported scores.
+/// Headers of score columns, used when the assignment is already known. The first match in this list wins.
 const SCORES: [&str; 8] = ["raw score", "total score", "score", "grade", "points", "total", "mark", "result"];
 /// Headers of columns that hold the points possible.
 const POSSIBLE: [&str; 4] = ["max points", "max score", "maximum grade", "out of"];
@@ -101,6 +100,8 @@ pub(super) struct Columns {
     /// The column with Canvas's internal ids. These ids mean nothing to Lectern, but could be mistaken for student ids.
     pub canvas_id: Option<usize>,
     pub full_name: Option<usize>,
+    /// All columns that may hold a full name. `student` often holds usernames, with the names beside it.
+    pub full_names: Vec<usize>,
     pub first_name: Option<usize>,
     pub last_name: Option<usize>,
     /// The score columns, as (column index, assignment index).
@@ -155,6 +156,7 @@ impl Reader<'_> {
             width: names.len(),
             canvas_id: find(&["id"]).filter(|_| is_canvas_export),
             full_name: find(&FULL_NAMES),
+            full_names: (0..names.len()).filter(|at| FULL_NAMES.contains(&&*names[*at])).collect(),
             first_name: find(&FIRST_NAMES),
             last_name: find(&LAST_NAMES),
             ids: (0..names.len()).filter(|at| IDS.contains(&&*names[*at])).collect(),
@@ -281,7 +283,8 @@ impl Reader<'_> {
     fn report_unmatched_column(&mut self, line: u64, head: &str, at: usize, rows: &[Line]) {
         let name = fold(head.rsplit_once('(').map_or(head, |(before, _)| before));
         let is_known = OTHERS.contains(&&*fold(head)) || TOTALS.iter().any(|total| name.ends_with(total));
-        let is_read_only = rows.iter().take(3).any(|row| row.cell(at).starts_with('('));
+        let is_read_only =
+            rows.iter().take(3).any(|row| row.cell(at).starts_with('(')) || head.ends_with("(read only)");
         let lower = head.to_lowercase();
         let is_score_metadata = lower.ends_with("_feedback")
             || MOODLE_SUFFIXES.iter().chain(&GRADESCOPE_SUFFIXES).any(|suffix| lower.ends_with(suffix));

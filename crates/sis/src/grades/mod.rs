@@ -17,6 +17,9 @@ pub use fill::{Filled, Score, fill_grades};
 use people::StudentIndex;
 use rows::StudentScores;
 
+/// The header that marks a file's scores as before late deductions. The scores of any other file are final.
+pub const DEDUCTION_COLUMN: &str = "late deduction (read only)";
+
 /// An assignment that grades can be imported for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Assignment {
@@ -89,6 +92,8 @@ pub struct Grades {
     /// The scores as CSV for the server, with a `student` column and one column per assignment. Empty if the file has
     /// no usable score.
     pub csv: Vec<u8>,
+    /// Whether the file has [`DEDUCTION_COLUMN`]. If so, `csv` has it too.
+    pub before_deductions: bool,
     /// The scores by criterion. These students have no score in `csv`.
     pub by_criterion: Vec<CriterionScores>,
     /// The students and assignments that the file marks as excused.
@@ -108,7 +113,8 @@ pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> R
         Some(assignment_column) => reader.read_score_rows(&columns, assignment_column, &rows),
         None => reader.read_student_rows(&columns, rows),
     };
-    Ok(reader.finish(student_scores))
+    let before_deductions = header.cells.iter().any(|cell| fold(cell) == fold(DEDUCTION_COLUMN));
+    Ok(reader.finish(student_scores, before_deductions))
 }
 
 /// Reads a table of grades. In a workbook, picks the first sheet with columns for students and scores.
@@ -161,7 +167,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn finish(mut self, found: Vec<StudentScores>) -> Grades {
+    fn finish(mut self, found: Vec<StudentScores>, before_deductions: bool) -> Grades {
         if let Some((line, count)) = self.rounded {
             let scores = if count == 1 { "1 score was".into() } else { format!("{count} scores were") };
             self.notes.add_once(line, &format!("{scores} rounded to four decimals"));
@@ -170,13 +176,23 @@ impl<'a> Reader<'a> {
         used.sort_unstable();
         used.dedup();
         let slugs = used.iter().map(|at| &*self.assignments[*at].slug);
-        let header: Vec<&str> = ["student"].into_iter().chain(slugs).collect();
+        let header: Vec<&str> =
+            ["student"].into_iter().chain(slugs).chain(before_deductions.then_some(DEDUCTION_COLUMN)).collect();
         let rows = found.into_iter().filter(|found| !found.scores.is_empty()).map(|found| {
             let scores = used.iter().map(|at| found.scores.get(at).map(ToString::to_string).unwrap_or_default());
-            (found.line, [found.student_id].into_iter().chain(scores).collect())
+            (
+                found.line,
+                [found.student_id].into_iter().chain(scores).chain(before_deductions.then(String::new)).collect(),
+            )
         });
         let csv = if used.is_empty() { Vec::new() } else { to_csv_preserving_lines(&header, rows) };
-        Grades { csv, by_criterion: self.by_criterion, excuses: self.excuses, notes: self.notes.notes }
+        Grades {
+            csv,
+            before_deductions,
+            by_criterion: self.by_criterion,
+            excuses: self.excuses,
+            notes: self.notes.notes,
+        }
     }
 }
 

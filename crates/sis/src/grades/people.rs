@@ -79,10 +79,27 @@ impl<'a> StudentIndex<'a> {
             (Some((person, id)), Some(by_account_id)) if person != *by_account_id => {
                 Err(format!("`{id}` and `{}` are two different people", self.course.students[*by_account_id].user_id))
             }
-            (Some((person, _)), _) => Ok(person),
-            (None, Some(by_account_id)) => Ok(*by_account_id),
+            (Some((person, _)), _) => self.check_name(columns, row, person),
+            (None, Some(by_account_id)) => self.check_name(columns, row, *by_account_id),
             (None, None) => self.by_name(columns, row, has_unknown_id),
         }
+    }
+
+    /// Returns `person`, unless the row has a classmate's name beside their id. An unknown name is accepted, because
+    /// systems spell names differently.
+    fn check_name(&self, columns: &Columns, row: &Line, person: usize) -> Result<usize, String> {
+        let cell = |at: &usize| unescape_formula(row.cell(*at));
+        let parts: Vec<&str> = columns.first_name.iter().chain(&columns.last_name).map(cell).collect();
+        let names = columns.full_names.iter().map(cell).filter(|name| !self.has(name)).map(given_name_first);
+        for name in names.chain([parts.join(" ")]).filter(|name| !fold(name).is_empty()) {
+            if self.names.get(&sorted_words(&name)).is_some_and(|people| !people.contains(&person)) {
+                let own = &self.course.students[person].name;
+                return Err(format!(
+                    "has the id of {own} but the name of {name}; check that all columns were sorted together"
+                ));
+            }
+        }
+        Ok(person)
     }
 
     /// Matches a row by name, if exactly one course member has that name. A row with an unknown id never matches,

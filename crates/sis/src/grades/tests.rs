@@ -274,3 +274,27 @@ fn fills_moodle_worksheet() {
     );
     assert_eq!(rows[1], "Participant 7|Ada L|ada@example.org|85|100.00");
 }
+
+#[test]
+fn leaves_out_row_with_classmates_name() {
+    for text in [
+        "student,name,hw1\nada,Dan Fourth,9\nzoe,Zoe A.,4\n",
+        "Student,SIS Login ID,hw1\n\"Fourth, Dan\",ada,9\n,zoe,4\n",
+        "email,first name,last name,hw1\nada@example.org,Dan,Fourth,9\nzoe@example.org,Zoë,Adelwart,4\n",
+    ] {
+        let grades = try_read(text, None).unwrap();
+        let [note] = &grades.notes[..] else { panic!("{grades:?}") };
+        assert!(note.left_out && note.message.contains("id of Ada Lovelace but the name of Dan Fourth"), "{note:?}");
+        let csv = String::from_utf8(grades.csv).unwrap();
+        assert!(csv.contains("id-zoe,4") && !csv.contains("id-ada"), "{csv}");
+    }
+}
+
+#[test]
+fn passes_on_that_scores_are_before_deductions() {
+    for (column, only) in [("score", Some(0)), ("hw1", None)] {
+        let grades = try_read(&format!("student,{column},{DEDUCTION_COLUMN}\nada,9,2\n"), only).unwrap();
+        assert!(grades.before_deductions && grades.notes.is_empty(), "{grades:?}");
+        assert!(grades.csv.starts_with(format!("student,hw1,{DEDUCTION_COLUMN}").as_bytes()));
+    }
+}
