@@ -114,7 +114,14 @@ pub fn show(thread: &v1::Thread, default_reviewer: &str, session: &Session) -> R
     session.show(json::thread(thread), || {
         let regrade = thread.regrade.clone().unwrap_or_default();
         let deduction = describe_deduction(&regrade).map(|it| format!(" {it}.")).unwrap_or_default();
-        format!("{}/{}: {}.{deduction}", thread.course_slug, thread.number, describe_status(&regrade, default_reviewer))
+        let is_shared = regrade.outcome() == v1::RegradeOutcome::Granted && !regrade.team.is_empty();
+        let team = if is_shared { format!(" The grade is shared with {}.", team(&regrade)) } else { String::new() };
+        format!(
+            "{}/{}: {}.{deduction}{team}",
+            thread.course_slug,
+            thread.number,
+            describe_status(&regrade, default_reviewer)
+        )
     })
 }
 

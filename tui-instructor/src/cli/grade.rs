@@ -16,7 +16,8 @@ pub enum GradeCommand {
     Bulk(BulkCommand),
     /// Set a grade.
     ///
-    /// The student sees it when it is posted.
+    /// The student sees it when it is posted. If you repeat an automatic score with new feedback, the score stays
+    /// automatic.
     Set {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

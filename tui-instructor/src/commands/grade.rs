@@ -109,6 +109,9 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
     for (index, username) in usernames.iter().enumerate() {
         match scores.get(index).filter(|score| **score != grade.score) {
             None => same.push(*username),
+            Some(&score) if score > grade.entered_score => {
+                others.push(format!(" {username} keeps {}.", text::points(score)))
+            }
             Some(&score) => {
                 let deducted = text::points(grade.entered_score - score);
                 others.push(format!(" {username}: {}, with {deducted} deducted for lateness.", text::points(score)));
@@ -157,7 +160,9 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
         }
     };
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
-    format!("{user}: {score} of {possible}{late} ({shown}){above}.")
+    let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
+    let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
+    format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}")
 }
 
 async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {

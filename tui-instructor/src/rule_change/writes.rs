@@ -118,7 +118,11 @@ rule_writes! {
 pub(super) async fn may_change_rules(write: &Request, session: &Session) -> bool {
     match write {
         Request::UpdateCourse(request) => request.grace_seconds.is_some() || request.time_zone.is_some(),
-        Request::UpdateEnrollment(request) => request.section.is_some() || !request.more_sections.is_empty(),
+        Request::UpdateEnrollment(request) => {
+            let returns =
+                request.state() == v1::EnrollmentState::Active || request.r#type() == v1::EnrollmentType::Student;
+            returns || request.section.is_some() || !request.more_sections.is_empty()
+        }
         Request::DecideTimeRequest(request) => request.grant,
         Request::SetQuiz(request) => request.base_revision > 0,
         Request::SetChecker(request) => request.settings.is_some() || request.stopped == Some(false),
@@ -145,7 +149,9 @@ fn rules(settings: v1::AssignmentSettings) -> v1::AssignmentSettings {
         title: String::new(),
         description: String::new(),
         topics: Vec::new(),
-        published: false,
+        // Publishing work that is already overdue gives the scores for missing work.
+        published: settings.published
+            && settings.due_at_ms.is_some_and(|due| due < jiff::Timestamp::now().as_millisecond()),
         tutor_ceiling: 0,
         regrades_until_ms: None,
         ..settings
