@@ -93,10 +93,22 @@ fn documented_recipes_produce_expected_grades() {
 }
 
 #[test]
-fn documented_late_work_commands_succeed() {
+fn documented_late_rules_produce_expected_scores() {
     let class = Class::with_nodes(1);
-    for slug in ["report", "retake1"] {
-        class.assignment(slug, &[]);
+    let work = class.file("work.txt", "my work");
+    for slug in ["hw1", "report", "retake1"] {
+        class.assignment(slug, &["--points", "100", "--due", "2024-03-04T12:00:00Z"]);
     }
-    run(&class, "Late work");
+    // The work is due on Monday, and arrives in the third day after that.
+    for name in ["cs101/hw1", "cs101/report"] {
+        class
+            .instructor
+            .run(&["submission", "add", name, "ada", &work, "--at", "2024-03-07T09:00:00Z", "--reason", "mailed"])
+            .ok();
+    }
+    let score = |name| class.instructor.run(&["grade", "set", name, "ada", "90"]).json()["grade"]["score"].clone();
+    run(&class, "Late days, with exceptions");
+    assert_eq!([score("cs101/hw1"), score("cs101/report")], ["65", "15"]);
+    run(&class, "Steps in working days, and one retake");
+    assert_eq!([score("cs101/hw1"), score("cs101/report")], ["80", "15"]);
 }
