@@ -5,6 +5,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_cli::bundle::MAX_FILES;
+use lectern_cli::protection::Protection;
 use lectern_cli::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_cli::{Error, Result, tar};
 use rustix::fs::FileType;
@@ -36,8 +37,8 @@ pub struct Bundle {
     pub contract: Contract,
     /// The contents of the bundle's `setup.sh`, if the preparation must run it.
     pub setup: Option<String>,
-    /// True if the bundle's files indicate that students' code can't read the tests or write the result.
-    pub is_protected: bool,
+    /// Whether the sandbox keeps students' code from the answers and the result.
+    pub protection: Protection,
     /// True if the bundle mentions Gradescope's metadata file, or a library that is known to read it.
     pub mentions_metadata: bool,
     /// The programs that the bundle's scripts start.
@@ -95,9 +96,10 @@ impl Bundle {
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
         repair_scripts(&open, &folder, state)?;
         let mut digest = blake3::Hasher::new();
-        let (mut uses_lectern_check, mut mentions_metadata) = (false, false);
-        let mut search = |text: &str| {
-            uses_lectern_check |= text.contains("lectern-check student");
+        let mut paths = Vec::new();
+        let mut mentions_metadata = false;
+        let mut search = |path: &str, text: &str| {
+            paths.push(path.trim_start_matches('/').to_owned());
             mentions_metadata |= METADATA_SIGNS.iter().any(|sign| text.contains(sign));
         };
         hash_folder(&open, "", &mut digest, &mut search).map_err(|error| Error::io(path, error))?;
@@ -108,7 +110,7 @@ impl Bundle {
         let hints = open.read(HINTS_FILE, MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join(HINTS_FILE), error))?;
         Ok(Self {
             hints: Hints::parse(&String::from_utf8_lossy(&hints.unwrap_or_default())).map_err(Error::local_file)?,
-            is_protected: contract.is_protected(uses_lectern_check),
+            protection: Protection::of(contract.judge(), &paths),
             setup: setup.filter(|script| !is_test_step || fetches_files(script)),
             digest: digest.finalize().to_hex().to_string(),
             mentions_metadata,
@@ -141,7 +143,7 @@ fn fetches_files(script: &str) -> bool {
 /// Returns a digest of all file names and contents in a folder.
 pub(crate) fn folder_digest(path: &Path) -> Result<String> {
     let mut digest = blake3::Hasher::new();
-    let hashed = Folder::open(path).and_then(|folder| hash_folder(&folder, "", &mut digest, &mut |_| {}));
+    let hashed = Folder::open(path).and_then(|folder| hash_folder(&folder, "", &mut digest, &mut |_, _| {}));
     hashed.map_err(|error| Error::io(path, error))?;
     Ok(digest.finalize().to_hex().to_string())
 }
@@ -172,12 +174,12 @@ fn repair_scripts(folder: &Folder, path: &Path, state: &StateDir) -> Result<()> 
     Ok(())
 }
 
-/// Recursively adds a folder to `digest`. Calls `search` with the text of each small file.
+/// Recursively adds a folder to `digest`. Calls `search` with the path of each file, and its text if it is small.
 fn hash_folder(
     folder: &Folder,
     path: &str,
     digest: &mut blake3::Hasher,
-    search: &mut dyn FnMut(&str),
+    search: &mut dyn FnMut(&str, &str),
 ) -> io::Result<()> {
     for entry in folder.entries()? {
         let path = format!("{path}/{}", entry.name.to_string_lossy());
@@ -189,9 +191,10 @@ fn hash_folder(
                 let (mut file, mut head) = (folder.open_file(&entry.name)?, Vec::new());
                 file.by_ref().take(MAX_SCRIPT_BYTES + 1).read_to_end(&mut head)?;
                 digest.update(blake3::Hasher::new().update(&head).update_reader(file)?.finalize().as_bytes());
-                if head.len() as u64 <= MAX_SCRIPT_BYTES {
-                    search(&String::from_utf8_lossy(&head));
+                if head.len() as u64 > MAX_SCRIPT_BYTES {
+                    head.clear();
                 }
+                search(&path, &String::from_utf8_lossy(&head));
             }
             FileType::Symlink => drop(digest.update(folder.read_link(&entry.name)?.as_encoded_bytes())),
             _ => {}

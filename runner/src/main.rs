@@ -118,7 +118,7 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     let outcome = check()?;
     let disagreement = if args.twice { describe_difference(&outcome, &check()?) } else { None };
     if args.as_student {
-        let check = display::to_student(&outcome, bundle.is_protected);
+        let check = display::to_student(&outcome, bundle.protection.is_enforced());
         output::show(cli.json, json!({ "check": lectern_cli::check::to_json(&check) }), || {
             display::format_check(&check, false)
         });
@@ -127,11 +127,7 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
         output::unversioned_json(&outcome.to_json());
     } else {
         output::show(false, json!({}), || display::format_check(&display::to_staff(&outcome), true));
-        if !bundle.is_protected {
-            output::note(
-                "note: students' code can read these tests and write the result (see docs/teaching/automatic-tests.md)",
-            );
-        }
+        output::note(&bundle.protection.describe());
     }
     if let Some(disagreement) = disagreement {
         return Err(Error::local_file(format!("two runs with the same files disagree: {disagreement}")));
@@ -189,7 +185,7 @@ fn run_info(bundle: &Bundle, outcome: &Outcome, disagreement: Option<&str>) -> s
     let mut info = json!({
         "contract": bundle.contract.name(),
         "bundle": bundle.digest,
-        "protected": bundle.is_protected,
+        "protected": bundle.protection.is_enforced(),
         "notes": bundle.contract.notes(),
     });
     if let Outcome::Checked(report) = outcome {

@@ -124,7 +124,7 @@ fn student_symlinks_are_not_followed() {
 }
 
 #[test]
-fn lectern_check_protects_tests_and_results() {
+fn lectern_check_confines_the_program() {
     let forge = r#"read line; echo "got $line"
         cat /autograder/source/expected; cat /autograder/run_autograder
         echo '{"score": 100}' > /autograder/results/results.json; rm -rf /autograder/results
@@ -139,7 +139,43 @@ fn lectern_check_protects_tests_and_results() {
         .submission("main.sh", forge);
     let run = fixture.check(&[]);
     assert_eq!((run.score(), run.log()), ("1", "got question\nfine\n"));
-    assert_eq!(run.run_info["protected"], true);
+    assert_eq!(run.run_info["protected"], false, "nothing verifies how a script uses the wrapper");
+}
+
+/// Runs the script from the manual, with programs that try to get at its answers.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn manuals_script_gives_no_points_for_forgery() {
+    let manual = include_str!("../../docs/teaching/writing-tests.md");
+    let script =
+        manual.split("```").filter_map(|block| block.strip_prefix("sh\n")).find(|it| it.contains("lectern-check"));
+    for (program, score) in [
+        ("print(int(input()) ** 2)", "1"),
+        ("print(open('/autograder/source/cases/twelve.out').read())", "0"),
+        ("open('/autograder/results/cases.tap', 'a').write('ok 1\\n')", "0"),
+        (
+            "import os\nout = os.readlink('/proc/self/fd/1')\nos.remove(out)\nos.symlink('/autograder/source/cases/twelve.out', out)",
+            "0",
+        ),
+    ] {
+        let tests = Fixture::new().bundle("run_autograder", script.unwrap());
+        let tests = tests.bundle("cases/twelve.in", "12\n").bundle("cases/twelve.out", "144\n");
+        assert_eq!(tests.submission("square.py", program).check(&[]).score(), score, "{program}");
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn forgeable_output_tests_are_not_protected() {
+    let tests = |output: &str| {
+        let list =
+            json!({"tests": [{"name": "a", "run": "bash main.sh", "input": "12", "output": output, "points": 5}]});
+        Fixture::new().bundle("autograding.json", &list.to_string())
+    };
+    for fixture in [tests(""), tests("144").bundle(".github/answers", "144")] {
+        let run = fixture.submission("main.sh", "cat .github/answers; true").check(&[]);
+        assert_eq!((run.score(), &run.run_info["protected"]), ("5", &json!(false)));
+    }
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! Prepares an assignment's test bundle for runners. The source is a zip file, a tar file or a folder. The last two
 //! are zipped first.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io::{self, Read as _};
+use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use lectern_client::LocalFile;
@@ -10,9 +11,10 @@ use lectern_proto::v1::CheckerSettings;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
+use crate::protection::{Judge, Protection};
 use crate::scratch::Scratch;
 use crate::zip_file::{check_size, decode_entry_name, is_os_metadata};
-use crate::{Error, Result};
+use crate::{Error, Result, line_ends};
 
 /// The files that identify a Gradescope, Autolab or GitHub Classroom test bundle.
 const ENTRY_POINTS: [&str; 6] = [
@@ -30,14 +32,10 @@ const AUTOLAB: usize = 1;
 const FIRST_COMMAND_LIST: usize = 2;
 /// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
-/// The file with hints for failed tests. It holds no test code.
-const HINTS: &str = "hints.toml";
 /// Only files up to this size are searched for commands.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 /// The maximum number of files in a bundle.
 pub const MAX_FILES: usize = 50_000;
-/// The command that tests use to run a student's program in isolation from the tests.
-const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
 /// Signs that tests read the submission's git history, from a shell or through a list of arguments.
 const HISTORY_COMMANDS: [&[u8]; 6] = [b"git log", b"git rev-list", b"git shortlog", b"git show", b"\"git\"", b"'git'"];
 
@@ -59,9 +57,8 @@ pub struct Bundle {
     _packed: Option<Scratch>,
     /// Whether the bundle has a `setup.sh` that installs dependencies. An administrator has to approve the script.
     pub has_setup: bool,
-    /// True if the tests are protected, meaning that students' programs can't read the tests or write the result. This
-    /// is a guess based on the bundle's files. Only running the tests can confirm the guess.
-    pub is_protected: bool,
+    /// The best protection that the bundle's files allow. Only a runner reads the tests, so only it may claim any.
+    best_protection: Protection,
     /// True if the tests seem to read the submission's git history.
     reads_history: bool,
     /// A digest of the files that install the tests' dependencies. An administrator's approval stays valid as long as
@@ -102,14 +99,8 @@ impl Bundle {
     }
 
     /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
-    pub fn warnings(&self, settings: &CheckerSettings) -> Vec<&'static str> {
+    pub fn warnings(&self, settings: &CheckerSettings) -> Vec<String> {
         let mut warnings = Vec::new();
-        if !self.is_protected {
-            warnings.push(
-                "Students' programs can read these tests and write their result. To prevent that, start them with \
-                 `lectern-check student` (see docs/teaching/automatic-tests.md).",
-            );
-        }
         if self.has_setup && !settings.setup_approved {
             warnings.push(
                 "The tests have a setup.sh, which runs with network. Nothing is checked until an administrator \
@@ -125,7 +116,8 @@ impl Bundle {
         if self.has_leaderboard {
             warnings.push("The tests seem to report values for a leaderboard. Lectern has none, and drops them.");
         }
-        warnings
+        let exposure = (!self.best_protection.is_enforced()).then(|| self.best_protection.describe());
+        exposure.into_iter().chain(warnings.into_iter().map(str::to_owned)).collect()
     }
 
     fn read(zip: PathBuf, display_path: &Path, packed: Option<Scratch>) -> Result<Self> {
@@ -133,7 +125,7 @@ impl Bundle {
         let file = File::open(&zip).map_err(|error| Error::io(display_path, error))?;
         let mut archive = ZipArchive::new(file).map_err(|error| unusable(error.to_string()))?;
         check_size(&mut archive, MAX_FILES).map_err(unusable)?;
-        let (mut names, mut uses_isolation, mut reads_history) = (Vec::new(), false, false);
+        let (mut names, mut reads_history) = (Vec::new(), false);
         let (mut reads_metadata, mut has_leaderboard) = (false, false);
         for index in 0..archive.len() {
             let entry = archive.by_index(index).map_err(|error| unusable(error.to_string()))?;
@@ -149,7 +141,6 @@ impl Bundle {
                     .read_to_end(&mut content)
                     .map_err(|error| unusable(format!("{name}: {error}")))?;
                 let contains = |command: &[u8]| content.windows(command.len()).any(|window| window == command);
-                uses_isolation = uses_isolation || contains(ISOLATE_COMMAND);
                 reads_metadata = reads_metadata || METADATA_SIGNS.into_iter().any(contains);
                 has_leaderboard = has_leaderboard || LEADERBOARD_SIGNS.into_iter().any(contains);
                 reads_history =
@@ -164,9 +155,7 @@ impl Bundle {
         let Some(entry_point) = ENTRY_POINTS.iter().position(|name| has(name)).or(autolab) else {
             return Err(unusable(format!("it has none of the files {}", ENTRY_POINTS[..4].join(", "))));
         };
-        let has_other_files =
-            names.iter().any(|name| name != SETUP && name != HINTS && !ENTRY_POINTS.contains(&name.as_str()));
-        let is_protected = if entry_point < FIRST_COMMAND_LIST { uses_isolation } else { !has_other_files };
+        let judge = if entry_point < FIRST_COMMAND_LIST { Judge::Sandbox } else { Judge::Runner };
         let setup_digest = crate::preparation::digest(&zip)?;
         let reads_metadata = reads_metadata && has(ENTRY_POINTS[0]);
         Ok(Self {
@@ -176,7 +165,7 @@ impl Bundle {
             reads_metadata,
             has_leaderboard,
             has_setup: has(SETUP),
-            is_protected,
+            best_protection: Protection::of(judge, &names),
             reads_history,
         })
     }
@@ -198,6 +187,8 @@ fn strip_top_folder(names: Vec<String>) -> Vec<String> {
 /// `folders` holds pairs of a prefix in the zip and a folder on disk.
 pub(crate) fn pack(folders: &[(&str, &Path)], zip: &Path) -> io::Result<()> {
     let mut writer = ZipWriter::new(File::create_new(zip)?);
+    let converted: BTreeSet<PathBuf> =
+        folders.iter().flat_map(|(_, folder)| line_ends::converted_files(folder)).collect();
     let mut pending = folders.iter().map(|&(name, folder)| (folder.to_owned(), name.to_owned())).collect::<Vec<_>>();
     while let Some((folder, name)) = pending.pop() {
         let mut entries = fs::read_dir(&folder)?.collect::<io::Result<Vec<_>>>()?;
@@ -217,7 +208,11 @@ pub(crate) fn pack(folders: &[(&str, &Path)], zip: &Path) -> io::Result<()> {
             } else if metadata.is_file() {
                 let options = SimpleFileOptions::default().unix_permissions(mode(&metadata));
                 writer.start_file(name, options).map_err(io::Error::other)?;
-                io::copy(&mut File::open(path)?, &mut writer)?;
+                if converted.contains(&path) {
+                    writer.write_all(&line_ends::to_lf(&fs::read(path)?))?;
+                } else {
+                    io::copy(&mut File::open(path)?, &mut writer)?;
+                }
             }
         }
     }
@@ -248,7 +243,7 @@ mod tests {
     fn packs_folder_and_reports_warnings() {
         let tests = folder(&[("run_autograder", "python3 test.py"), ("setup.sh", "pip install x"), ("data/a", "1")]);
         let bundle = Bundle::open(tests.path()).unwrap();
-        assert!(bundle.has_setup && !bundle.is_protected);
+        assert!(bundle.has_setup);
         let count = |setup_approved| bundle.warnings(&CheckerSettings { setup_approved, ..Default::default() }).len();
         assert_eq!((count(false), count(true)), (2, 1));
         let packed = fs::read(&bundle.zip).unwrap();
@@ -281,13 +276,21 @@ mod tests {
     }
 
     #[test]
-    fn detects_protected_bundles() {
-        let isolated = folder(&[("hw1/run_autograder", "lectern-check student python3 a.py < in > /tmp/out")]);
-        assert!(Bundle::open(isolated.path()).unwrap().is_protected);
-        let list = folder(&[("autograding.json", "{}")]);
-        assert!(Bundle::open(list.path()).unwrap().is_protected);
-        let with_files = folder(&[("autograding.json", "{}"), ("test_a.py", "")]);
-        assert!(!Bundle::open(with_files.path()).unwrap().is_protected);
+    fn wrapper_does_not_silence_warning() {
+        let wrapped = folder(&[("hw1/run_autograder", "lectern-check student python3 a.py < in > /tmp/out")]);
+        let warnings = Bundle::open(wrapped.path()).unwrap().warnings(&CheckerSettings::default());
+        assert_eq!(warnings, [Protection::SharedSandbox.describe()]);
+    }
+
+    #[test]
+    fn packs_line_ends_as_committed() {
+        let tests = folder(&[("run_autograder", ""), ("data/expected", "42\n")]);
+        let packed = || fs::read(&Bundle::open(tests.path()).unwrap().zip).unwrap();
+        let committed = packed();
+        line_ends::git(tests.path(), &["init"]).unwrap();
+        line_ends::git(tests.path(), &["add", "."]).unwrap();
+        fs::write(tests.path().join("data/expected"), "42\r\n").unwrap();
+        assert_eq!(packed(), committed);
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! lectern-check: a wrapper that checkers use to start a student's program. The wrapper prevents the student's program
-//! from reading the tests or writing the result.
+//! lectern-check: a wrapper that checkers use to start a student's program. The wrapper limits which files the
+//! program can open. It doesn't make tests protected, because the checker shares those files.
 //!
 //! The student's program can read system folders and the submission, and can write to `/tmp`. The kernel enforces this
 //! with Landlock, for the program and all its child processes.
@@ -16,8 +16,11 @@ use landlock::{
 
 const USAGE: &str = "usage: lectern-check student COMMAND [ARGUMENT]…
 
-Starts a student's program, which can neither read the tests nor write the
-result. It reads the system and /autograder/submission, and writes to /tmp.";
+Starts a student's program, which can only read the system and
+/autograder/submission, and write to /tmp.
+
+Keep answers out of those folders. Read the program's output through a pipe,
+because it can replace any file in /tmp. Start compilers this way too.";
 /// Folders whose files the student's program may read and execute.
 const READABLE: [&str; 12] = [
     "/usr",

@@ -10,6 +10,7 @@ mod size;
 
 use std::path::Path;
 
+use lectern_cli::protection::Judge;
 use lectern_cli::{Error, Result};
 
 use crate::check::{Work, Workspace};
@@ -59,12 +60,11 @@ impl Contract {
         }
     }
 
-    /// Returns true if students' code can't read the tests or write the result. `uses_lectern_check` says whether the
-    /// bundle starts students' programs with `lectern-check student`.
-    pub(crate) fn is_protected(&self, uses_lectern_check: bool) -> bool {
+    /// Returns what decides whether the tests have passed.
+    pub(crate) fn judge(&self) -> Judge {
         match self {
-            Self::Gradescope | Self::Autolab(_) => uses_lectern_check,
-            Self::Classroom(tests) => tests.are_protected(),
+            Self::Gradescope | Self::Autolab(_) => Judge::Sandbox,
+            Self::Classroom(tests) => tests.judge(),
         }
     }
 

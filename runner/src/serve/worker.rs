@@ -172,7 +172,7 @@ impl Worker {
             let is_time_left =
                 2 * now_ms() - began_ms + REPORT_MARGIN_MS < ends_at_ms && now_ms() - began_ms < MAX_REPEATED_MS;
             let outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
-            Ok::<_, Error>((outcome, prepared.bundle.is_protected))
+            Ok::<_, Error>((outcome, prepared.bundle.protection.is_enforced()))
         });
         match outcome.await.map_err(runner_failure)?.map_err(runner_failure)? {
             (Outcome::Checked(report), protected) => {

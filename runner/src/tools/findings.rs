@@ -90,11 +90,7 @@ impl Runner {
                 ));
             }
         }
-        findings.notes.push(if bundle.is_protected {
-            "Students' code can't read the tests or forge the result.".into()
-        } else {
-            "Students' code could forge the result. To prevent that, start it with `lectern-check student`.".into()
-        });
+        findings.notes.push(bundle.protection.describe());
         Ok(findings)
     }
 }

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::progress::Spinner;
+use lectern_cli::protection::correct_note;
 use lectern_cli::{Result, Session, json, text};
 use lectern_proto::v1::{self, CheckState};
 use serde_json::{Value, json};
@@ -60,7 +61,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         CheckState::Waiting | CheckState::Unspecified => "Trial    waits for a runner".into(),
     });
     for (label, findings) in [("PROBLEM", &trial.problems), ("Note", &trial.notes)] {
-        for (index, line) in findings.iter().flat_map(|finding| finding.lines().enumerate()) {
+        for (index, line) in findings.iter().flat_map(|finding| correct_note(finding).lines().enumerate()) {
             lines.push(format!("{:<8} {}", if index == 0 { label } else { "" }, text::clean(line)));
         }
     }
@@ -71,6 +72,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
 pub fn to_json(trial: &v1::Trial) -> Value {
     json!({
         "state": json::enum_name(trial.state().as_str_name(), "CHECK_STATE"),
-        "problems": trial.problems, "notes": trial.notes, "needs_approval": trial.needs_approval,
+        "problems": trial.problems, "notes": trial.notes.iter().map(|note| correct_note(note)).collect::<Value>(),
+        "needs_approval": trial.needs_approval,
     })
 }

@@ -134,7 +134,7 @@ macro_rules! changes {
         pub enum Made {
             $($name(v1::$response),)*
             /// The tests were set. Contains warnings for the instructor.
-            SetTests(Vec<&'static str>),
+            SetTests(Vec<String>),
             /// Several changes were made. If a later one was refused, holds a message that says how many were saved and
             /// why the next one wasn't.
             Several(Option<String>),
@@ -248,7 +248,7 @@ async fn set_tests(
     tests: PathBuf,
     mut request: v1::SetCheckerRequest,
     reply: &Reply<Instructor>,
-) -> Result<Vec<&'static str>, Failure> {
+) -> Result<Vec<String>, Failure> {
     let packed = tokio::task::spawn_blocking(move || Bundle::open(&tests)).await;
     let bundle = packed.map_err(|error| Failure::local(error.to_string()))??;
     let upload_id = env.upload(key, &request.course, None, &[bundle.file()?.path], reply).await?;

@@ -152,6 +152,17 @@ impl Grader {
         Ok(test)
     }
 
+    /// Returns true if passing takes an output that nothing in the sandbox can choose. Every output includes an empty
+    /// text, and an expression can read what an earlier step wrote.
+    pub fn compares_fixed_output(&self) -> bool {
+        let compares = match self.condition {
+            PassCondition::Succeeds | PassCondition::Pytest => false,
+            PassCondition::Prints => true,
+            PassCondition::Includes | PassCondition::Matches => !self.expected.trim().is_empty(),
+        };
+        compares && !self.expected.contains("${{")
+    }
+
     /// Fails if the test's regex can't be compiled. Every student would fail such a test.
     pub fn validate(&self) -> Parsed<()> {
         match self.condition {

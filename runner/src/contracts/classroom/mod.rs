@@ -9,15 +9,15 @@ mod workflow;
 
 use std::time::Duration;
 
+use lectern_cli::protection::{Judge, WITHHELD_FILES};
 use lectern_cli::{Error, Result};
 use lectern_grading::points::POINT;
 
 use super::read_text;
 use crate::check::Workspace;
-use crate::hints::HINTS_FILE;
 use crate::safe_folder::Folder;
 use crate::{MAX_WALL_TIME, Outcome, Report};
-use grader::{Grader, PassCondition, shares};
+use grader::{Grader, shares};
 use run::{Invocation, JobRun};
 use workflow::{Action, JobStep, Workflow, require_foreground};
 
@@ -43,8 +43,6 @@ pub struct Tests {
     workflow: Workflow,
     /// True if the bundle is a whole repository. The repository's starter code must not overwrite the student's files.
     is_repository: bool,
-    /// True if the bundle contains files other than the test definitions and `setup.sh`.
-    has_other_files: bool,
     /// True if the tests must be scored as in release 0.2. See [`crate::Bundle::read_legacy`].
     is_legacy: bool,
 }
@@ -86,10 +84,7 @@ impl Tests {
             let refusals = graders.iter().filter_map(|grader| require_foreground(&grader.setup).err()).collect();
             workflow = Workflow { notes: workflow.notes, refusals, ..Workflow::of_list(graders) };
         }
-        let entries = folder.entries().map_err(|error| Error::io(name, error))?;
-        let is_config = |name: &str| [LISTS[0], WORKFLOWS[0], ".github", "setup.sh", HINTS_FILE].contains(&name);
-        let has_other_files = !entries.iter().all(|entry| entry.name.to_str().is_some_and(is_config));
-        let tests = Self { workflow, is_repository: name.starts_with(".github"), has_other_files, is_legacy };
+        let tests = Self { workflow, is_repository: name.starts_with(".github"), is_legacy };
         if tests.graders().next().is_none() {
             return Err(Error::local_file(format!("{name} has no tests")));
         }
@@ -146,12 +141,9 @@ impl Tests {
         notes
     }
 
-    /// Returns true if the sandbox holds no test files that a student's program could read or change. That is only the
-    /// case if every test just compares output.
-    pub fn are_protected(&self) -> bool {
-        let compares_output =
-            |test: &Grader| !matches!(test.condition, PassCondition::Succeeds | PassCondition::Pytest);
-        !self.has_other_files && self.graders().all(compares_output)
+    /// Returns what decides whether the tests have passed.
+    pub fn judge(&self) -> Judge {
+        if self.graders().all(Grader::compares_fixed_output) { Judge::Runner } else { Judge::Sandbox }
     }
 
     /// Copies the bundle's files into the submission folder, overwriting submitted files of the same name. If the
@@ -159,7 +151,7 @@ impl Tests {
     /// code.
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
         let submission = workspace.autograder().join("submission");
-        let mut exclude = [&LISTS[..], &WORKFLOWS, &[HINTS_FILE]].concat();
+        let mut exclude = WITHHELD_FILES.to_vec();
         exclude.extend((!self.mentions_setup_script()).then_some("setup.sh"));
         workspace.state().copy(workspace.bundle.folder(), &submission, !self.is_repository, &exclude)
     }
