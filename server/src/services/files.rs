@@ -1,7 +1,8 @@
 //! The file service. Uploads go through the log in chunks, and downloads are streamed from this node's state.
 
+use lectern_lms::files::{Content, Download};
 use lectern_lms::{Reason, Refusal, StoreError, Table, files, materials};
-use lectern_proto::internal::v1::{FileRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{CHUNK_BYTES, v1};
 use prost::Message as _;
 use tonic::{Request, Response, Status};
@@ -47,25 +48,29 @@ service! {
             let v1::DownloadRequest { file_id, offset } = request.into_inner();
             let wanted = file_id.clone();
             let asked =
-                self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), files::open_file(view, &wanted)?)));
-            let (user_id, file) = asked.await?;
+                self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), files::open_download(view, &wanted)?)));
+            let (user_id, Download { file, content }) = asked.await?;
             // Acquire a slot in the per-account quota first, so that one account can't fill the download queue.
             let share = self.downloads_per_account.take(&user_id)?;
-            let first = first_chunk(&file, offset)?;
+            let first = first_chunk(file.size, offset)?;
             let (api, turn) = (self.clone(), DeferredPermit::default());
             Ok(stream::spawn(self.stopping(), (share, turn.clone()), async move |out| {
-                let mut about = Some(v1::FileRef {
-                    file_id: file.file_id.clone(),
-                    name: file.name.clone(),
-                    size: file.size,
-                    digest: file.digest.clone(),
-                    executable: file.executable,
-                });
+                let mut about = Some(file);
                 let nothing_yet = v1::DownloadResponse { file: about.clone(), data: Vec::new() };
                 turn.wait(&api.downloads, &out, &nothing_yet).await?;
-                for digest in &file.chunk_digests[first..] {
-                    let data = api.read_chunk_as_user(&caller.token_id, &file_id, digest).await?;
-                    out.send(v1::DownloadResponse { file: about.take(), data }).await?;
+                match content {
+                    Content::Chunks(digests) => {
+                        for digest in digests.iter().skip(first) {
+                            let data = api.read_chunk_as_user(&caller.token_id, &file_id, digest).await?;
+                            out.send(v1::DownloadResponse { file: about.take(), data }).await?;
+                        }
+                    }
+                    Content::Redacted => {
+                        let page = api.query_local(&caller.token_id, move |view| files::read_redacted(view, &file_id));
+                        for data in page.await?.chunks(CHUNK_BYTES).skip(first) {
+                            out.send(v1::DownloadResponse { file: about.take(), data: data.to_vec() }).await?;
+                        }
+                    }
                 }
                 if about.is_some() {
                     out.send(v1::DownloadResponse { file: about, data: Vec::new() }).await?;
@@ -107,17 +112,13 @@ pub(super) fn verify_digest(chunk: Vec<u8>, digest: &[u8]) -> lectern_lms::Resul
 }
 
 /// Returns the index of the chunk that starts at `offset`. The offset must be a chunk boundary or the end of the file.
-fn first_chunk(file: &FileRecord, offset: u64) -> Result<usize, Status> {
+fn first_chunk(size: u64, offset: u64) -> Result<usize, Status> {
     let refused = |message: &str| Err(errors::refused(Reason::InvalidArgument, message));
-    if offset > file.size {
+    if offset > size {
         return refused("offset is after the end of the file");
     }
-    if offset == file.size {
-        return Ok(file.chunk_digests.len());
-    }
-    let chunk = offset / CHUNK_BYTES as u64;
-    match usize::try_from(chunk) {
-        Ok(chunk) if offset.is_multiple_of(CHUNK_BYTES as u64) && chunk <= file.chunk_digests.len() => Ok(chunk),
+    match usize::try_from(offset.div_ceil(CHUNK_BYTES as u64)) {
+        Ok(chunk) if offset == size || offset.is_multiple_of(CHUNK_BYTES as u64) => Ok(chunk),
         _ => refused("offset must be a multiple of 262144"),
     }
 }
@@ -141,14 +142,14 @@ mod tests {
 
     #[test]
     fn download_offset_must_be_chunk_boundary() {
-        let file = FileRecord { size: 2 * CHUNK + 5, chunk_digests: vec![vec![0; 32]; 3], ..FileRecord::default() };
+        let size = 2 * CHUNK + 5;
         for (offset, chunk) in [(0, 0), (CHUNK, 1), (2 * CHUNK, 2), (2 * CHUNK + 5, 3)] {
-            assert_eq!(first_chunk(&file, offset).unwrap(), chunk);
+            assert_eq!(first_chunk(size, offset).unwrap(), chunk);
         }
         for offset in [1, CHUNK + 1, 2 * CHUNK + 6, 3 * CHUNK, u64::MAX] {
-            assert!(first_chunk(&file, offset).is_err(), "{offset}");
+            assert!(first_chunk(size, offset).is_err(), "{offset}");
         }
-        assert_eq!(first_chunk(&FileRecord::default(), 0).unwrap(), 0);
+        assert_eq!(first_chunk(0, 0).unwrap(), 0);
     }
 
     #[test]

@@ -325,8 +325,19 @@ async fn read_text<F: Future<Output = FetchResult>>(
     for digest in &file.chunk_digests {
         bytes.extend(fetch_chunk(digest.clone()).await?);
     }
-    let reading = tokio::task::spawn_blocking(move || paginate(&bytes, is_notebook, strict));
+    let is_page = lectern_lms::files::is_page(file);
+    let reading = tokio::task::spawn_blocking(move || {
+        if is_page { Ok(paginate_page(&bytes)) } else { paginate(&bytes, is_notebook, strict) }
+    });
     reading.await.map_err(|error| errors::internal(&error.to_string()))
+}
+
+/// Splits a Markdown material into pages. Its comments are left out for staff too, so that the reader, search and the
+/// tutor agree on page numbers.
+fn paginate_page(bytes: &[u8]) -> Arc<Vec<v1::Page>> {
+    let text = decode(bytes).map_or_else(|| String::from_utf8_lossy(bytes).into_owned(), |decoded| decoded.text);
+    let pages = lectern_extract::paginate_text(&lectern_markdown::without_comments(&text));
+    Arc::new(pages.into_iter().map(to_proto).collect())
 }
 
 /// Splits a notebook or a text file into pages. If `strict` is set, rejects binary data.

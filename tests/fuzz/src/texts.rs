@@ -177,12 +177,24 @@ pub(crate) fn latex(bytes: &[u8]) {
 pub(crate) fn markdown(bytes: &[u8]) {
     let Some((width, text)) = bytes.split_first() else { return };
     let Ok(text) = str::from_utf8(text) else { return };
+    comments_and_pictures(text);
     let width = u16::from(*width).max(10);
     for plain in [false, true] {
         for line in markdown::lines(text, width, &RenderContext::new(ThemeName::Dark, plain)) {
             let line_width: usize = line.spans.iter().map(|span| span.content.width()).sum();
             assert!(line_width <= usize::from(width), "line width {line_width} exceeds {width}: {line:?}");
         }
+    }
+}
+
+/// Checks that a comment before any text is removed, that nothing is added, and that only pictures are found.
+fn comments_and_pictures(text: &str) {
+    let commented = format!("<!-- 42 -->\n{text}");
+    let mut original = "\n".chars().chain(text.chars());
+    assert!(lectern_markdown::without_comments(&commented).chars().all(|kept| original.any(|it| it == kept)));
+    for format in [lectern_markdown::Format::Page, lectern_markdown::Format::Html, lectern_markdown::Format::Notebook] {
+        let pictures = lectern_markdown::Pictures::of(text, format);
+        assert!(pictures.shown.union(&pictures.commented).all(|key| lectern_markdown::is_picture(key)), "{pictures:?}");
     }
 }
 

@@ -15,6 +15,7 @@ pub(crate) mod checks;
 pub(crate) mod course_totals;
 pub(crate) mod coursework;
 pub mod dates;
+pub(crate) mod document;
 pub mod effective_attempt;
 pub(crate) mod extension;
 pub(crate) mod file;

@@ -9,6 +9,7 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::sections;
+use crate::records::document;
 use crate::rules::{audit, usage};
 use crate::store::ids::is_id;
 use crate::store::keys::{key1, key2};
@@ -223,7 +224,7 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) 
         course_slug: access.course.slug.clone(),
         sections: sections::names(view.store, &record.course_id, &record.section_ids)?,
         title: record.title,
-        body: record.body,
+        body: document::text_for(access, &record.body),
         author: Some(lookup::person(view.store, &record.author_user_id)?),
         created_at_ms: record.created_at_ms,
         unread: !view.store.contains(tables::AnnouncementReads, &read_key)?,

@@ -24,8 +24,8 @@ use crate::records::late_terms::Terms;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
-    admission, anonymous, assignment, assignment_counts, attempt_lock, effective_attempt, file, group, late_settings,
-    late_work, lateness, policy, rubric, submission, team,
+    admission, anonymous, assignment, assignment_counts, attempt_lock, document, effective_attempt, file, group,
+    late_settings, late_work, lateness, policy, rubric, submission, team,
 };
 use crate::requests::{drafts, teams, uploads};
 use crate::rules::quizzes::closing;
@@ -517,6 +517,7 @@ fn to_proto_with(
     let (mut settings, mut attachments) = (assignment.settings, assignment.attachment_file_ids);
     if let Some(settings) = &mut settings {
         settings.sections = sections::names(view.store, &access.course.course_id, &settings.sections)?;
+        settings.description = document::text_for(access, &settings.description);
     }
     if content_hidden {
         attachments.clear();

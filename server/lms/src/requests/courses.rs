@@ -18,7 +18,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::retention::is_deleted;
 use crate::records::section_view::SectionView;
-use crate::records::{account, assignment, final_grade, term};
+use crate::records::{account, assignment, document, final_grade, term};
 use crate::requests::{enrollments, zone_change};
 use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
@@ -116,7 +116,8 @@ pub fn check_course(view: &View<'_>, request: &CheckCourseRequest) -> Result<Che
 fn reload_course(view: &View<'_>, course_id: &str) -> Result<Course> {
     let course = lookup::course(view.store, course_id)?.unwrap_or_default();
     let access = CourseAccess::from_record(view.store, view.actor.user_id(), view.actor.rights().admin, course)?;
-    to_proto(view.store, &access)
+    // The response to a command is stored, so it must not depend on the Markdown parser.
+    Ok(Course { syllabus: access.course.syllabus.clone(), ..to_proto(view.store, &access)? })
 }
 
 /// Updates a course's details, state, grace period and quotas.
@@ -365,7 +366,7 @@ fn to_proto(store: &dyn Store, access: &CourseAccess) -> Result<Course> {
         term: in_term.as_ref().map_or(&course.term, |term| &term.name).clone(),
         in_term,
         time_zone: course.time_zone.clone(),
-        syllabus: course.syllabus.clone(),
+        syllabus: document::text_for(access, &course.syllabus),
         state: course.state,
         created_at_ms: course.created_at_ms,
         grace_seconds: course.grace_seconds,

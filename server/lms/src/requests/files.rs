@@ -1,16 +1,57 @@
 //! Access control for reading stored files.
 
-use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{AssignmentRecord, FileRecord, FileUse};
+use lectern_proto::{PUBLIC_TESTS, v1};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::{anonymous, assignment, file, git_history};
+use crate::records::{anonymous, assignment, document, file, git_history};
 use crate::requests::{checks, feedback, materials};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Reason, Result};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
+
+pub use crate::records::document::is_page;
+
+/// A file as the caller downloads it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Download {
+    /// The name, size and digest of what the caller gets.
+    pub file: v1::FileRef,
+    /// Where the bytes come from.
+    pub content: Content,
+}
+
+/// The source of a download's bytes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Content {
+    /// The stored chunks with these digests.
+    Chunks(Vec<Vec<u8>>),
+    /// [`read_redacted`], because the file is a page with comments, and the caller isn't staff.
+    Redacted,
+}
+
+/// Opens a file for downloading, if [`open_file`] allows it.
+pub fn open_download(view: &View<'_>, file_id: &str) -> Result<Download> {
+    let stored = open_file(view, file_id)?;
+    let mut redaction = None;
+    if is_page(&stored) {
+        let access = CourseAccess::open(view.store, view.actor, &stored.course_id)?;
+        redaction = document::redaction(view.store, &access, &stored)?;
+    }
+    let (size, digest, content) = match redaction {
+        Some((size, digest)) => (size, digest.as_bytes().to_vec(), Content::Redacted),
+        None => (stored.size, stored.digest, Content::Chunks(stored.chunk_digests)),
+    };
+    let file = v1::FileRef { file_id: stored.file_id, name: stored.name, size, digest, executable: stored.executable };
+    Ok(Download { file, content })
+}
+
+/// Returns the bytes of a download whose content is [`Content::Redacted`].
+pub fn read_redacted(view: &View<'_>, file_id: &str) -> Result<Vec<u8>> {
+    Ok(document::redacted_content(view.store, &open_file(view, file_id)?)?)
+}
 
 /// Returns a file's record if the caller may read the file. Everyone else gets `NOT_FOUND`.
 ///

@@ -1,11 +1,13 @@
 //! Course materials and the modules that group them. Staff create and edit both.
 //!
 //! Students can see a material once its own release date and its module's release date have both passed. Until then,
-//! the material is left out of their lists and can't be looked up by name.
+//! the material is left out of their lists and can't be looked up by name. A picture also waits for its text
+//! (`pictures.rs`).
 //!
 //! Modules and materials are sorted by position, then by age. Materials without a module come first.
 
 pub(crate) mod openings;
+mod pictures;
 
 use std::collections::BTreeMap;
 
@@ -16,7 +18,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::former_students::FormerStudents;
 use crate::records::section_view::SectionView;
-use crate::records::{dates, file};
+use crate::records::{dates, document};
 use crate::requests::{files, uploads};
 use crate::rules::{schedule, stored_files};
 use crate::store::hex::to_hex;
@@ -29,6 +31,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, ids, levels, limits, val
 
 pub use openings::list_openings;
 pub(crate) use openings::mark_opened;
+use pictures::PictureUses;
 
 /// Adds a module after the course's existing modules.
 pub(crate) fn create_module(
@@ -46,6 +49,7 @@ pub(crate) fn create_module(
         position: access.course.last_module_position,
         release_at_ms: request.release_at_ms,
         revision: 0,
+        released_by_hand: false,
     };
     let course_id = access.course.course_id.clone();
     tx.put(tables::Courses, key1(&course_id), &access.course);
@@ -68,7 +72,9 @@ pub(crate) fn update_module(
     }
     module.position = request.position.unwrap_or(module.position);
     if let Some(date) = request.release_at_ms {
+        let was_held_back = module.release_at_ms.is_some() && records_releases(tx, &access);
         module.release_at_ms = parse_release_date(date)?;
+        module.released_by_hand = (module.released_by_hand || was_held_back) && module.release_at_ms.is_none();
     }
     put_module(tx, course_id, &module);
     Ok(v1::UpdateModuleResponse { module: Some(module) })
@@ -138,6 +144,7 @@ pub(crate) fn create_material(
         created_at_ms: tx.now_ms(),
         opened_count: 0,
         revision: 0,
+        released_by_hand: false,
         material_id,
     };
     put_material(tx, &material)?;
@@ -153,6 +160,8 @@ pub(crate) fn update_material(
     let course_id = &access.course.course_id;
     let mut material = find(&*tx.store, course_id, &request.material)?.ok_or_else(|| no_material(&request.material))?;
     material.revision = next_revision(tx, request.base_revision, material.revision, &material.slug)?;
+    let had_date = material.release_at_ms.is_some();
+    let was_hidden = !released_with_module(&tx.view(), &material)?;
     if let Some(title) = &request.title {
         material.title = validate::line("title", title)?;
     }
@@ -163,6 +172,11 @@ pub(crate) fn update_material(
     material.position = request.position.unwrap_or(material.position);
     if let Some(date) = request.release_at_ms {
         material.release_at_ms = parse_release_date(date)?;
+    }
+    if material.release_at_ms.is_some() {
+        material.released_by_hand = false;
+    } else if (had_date || was_hidden) && records_releases(tx, &access) {
+        material.released_by_hand |= released_with_module(&tx.view(), &material)?;
     }
     if let Some(upload_id) = &request.upload_id {
         let file = take_upload(tx, course_id, upload_id, &material.material_id)?;
@@ -211,11 +225,17 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     let course_prefix = key1(&access.course.course_id);
     let limit = limits::MATERIALS_PER_COURSE;
     let all = view.store.records(tables::Materials, &course_prefix, None, Order::Ascending, limit)?;
+    let mut picture_keys = BTreeMap::new();
+    for (_, material) in &all {
+        picture_keys.extend(pictures::key_of(view.store, material)?.map(|key| (material.material_id.clone(), key)));
+    }
+    let uses = if picture_keys.is_empty() { PictureUses::default() } else { PictureUses::read(view, &access)? };
     let mut sorted = Vec::new();
     for (_, material) in all {
         let module = modules.iter().find(|module| module.module_id == material.module_id);
-        let released =
-            is_released(view, material.release_at_ms) && is_released(view, module.and_then(|it| it.release_at_ms));
+        let released = is_released(view, material.release_at_ms)
+            && is_released(view, module.and_then(|it| it.release_at_ms))
+            && !picture_keys.get(&material.material_id).is_some_and(|key| uses.hides(key));
         let wanted = request.module_id.is_empty() || request.module_id == material.module_id;
         if wanted && (released || access.is_staff()) {
             let module_key = key2(module.map_or(0, |module| module.position), &material.module_id);
@@ -226,11 +246,15 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     let sections = SectionView::for_caller(view.store, &access)?;
     let former = FormerStudents::for_caller(view.store, &access)?;
     let shown = records.into_iter().map(|material| to_proto_with(view, &access, material, sections.as_ref(), &former));
-    let materials = shown.collect::<StoreResult<_>>()?;
+    let mut materials: Vec<v1::Material> = shown.collect::<StoreResult<_>>()?;
+    for material in materials.iter_mut().filter(|_| access.is_staff()) {
+        material.used_by = picture_keys.get(&material.material_id).map(|key| uses.texts(key)).unwrap_or_default();
+    }
     Ok(v1::ListMaterialsResponse { materials, next_page_token })
 }
 
-/// Returns the course's materials that were released after `since_ms`, each with its release time.
+/// Returns the course's materials that were released after `since_ms`, each with its release time. Pictures are
+/// left out, because they may belong to a hidden text.
 pub(crate) fn released_after(
     view: &View<'_>,
     access: &CourseAccess,
@@ -246,7 +270,13 @@ pub(crate) fn released_after(
         let at_ms = material.created_at_ms.max(release_at_ms.unwrap_or(0));
         (material, at_ms)
     });
-    Ok(dated.filter(|(_, at_ms)| since_ms < *at_ms && *at_ms <= view.now_ms).collect())
+    let mut released = Vec::new();
+    for (material, at_ms) in dated.filter(|(_, at_ms)| since_ms < *at_ms && *at_ms <= view.now_ms) {
+        if pictures::key_of(view.store, &material)?.is_none() || view.store.feature_level()? < levels::HIDDEN_MATERIAL {
+            released.push((material, at_ms));
+        }
+    }
+    Ok(released)
 }
 
 /// Returns the material named in a `ReadPages` request, along with its file.
@@ -258,9 +288,9 @@ pub fn material_file(view: &View<'_>, request: &v1::ReadPagesRequest) -> Result<
 }
 
 /// Returns true if the material exists and the caller may see it.
-pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, material_id: &str) -> StoreResult<bool> {
+pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, material_id: &str) -> Result<bool> {
     match view.store.record(tables::Materials, &key2(&access.course.course_id, material_id))? {
-        Some(material) => may_see(view, access, &material),
+        Some(material) => Ok(may_see(view, access, &material)? && !is_hidden_picture(view, access, &material)?),
         None => Ok(false),
     }
 }
@@ -274,6 +304,19 @@ pub(crate) fn audience(tx: &Tx<'_, '_>, material: &MaterialRecord) -> StoreResul
 
 /// Looks up a material by slug or id. Refuses with `NOT_FOUND` if it doesn't exist or the caller may not see it.
 pub(crate) fn open(view: &View<'_>, access: &CourseAccess, slug_or_id: &str) -> Result<MaterialRecord> {
+    let material = open_released(view, access, slug_or_id)?;
+    if is_hidden_picture(view, access, &material)? { Err(no_material(slug_or_id)) } else { Ok(material) }
+}
+
+fn is_hidden_picture(view: &View<'_>, access: &CourseAccess, material: &MaterialRecord) -> Result<bool> {
+    match pictures::key_of(view.store, material)? {
+        Some(key) if !access.is_staff() => Ok(PictureUses::read(view, access)?.hides(&key)),
+        _ => Ok(false),
+    }
+}
+
+/// Looks up a material, and checks only its release dates. Commands use this, because they must not parse texts.
+fn open_released(view: &View<'_>, access: &CourseAccess, slug_or_id: &str) -> Result<MaterialRecord> {
     let material = find(view.store, &access.course.course_id, slug_or_id)?.ok_or_else(|| no_material(slug_or_id))?;
     if may_see(view, access, &material)? { Ok(material) } else { Err(no_material(slug_or_id)) }
 }
@@ -376,6 +419,11 @@ fn next_revision(tx: &Tx<'_, '_>, base: Option<u64>, current: u64, name: &str) -
     Ok(current + 1)
 }
 
+/// Returns true if clearing a date counts as a release by hand. Before a course is published, it is only preparation.
+fn records_releases(tx: &Tx<'_, '_>, access: &CourseAccess) -> bool {
+    tx.context.feature_level >= levels::HIDDEN_MATERIAL && access.course.state() != v1::CourseState::Unpublished
+}
+
 /// Validates the release date in an update request. A value of 0 clears the date.
 fn parse_release_date(date_ms: i64) -> Result<Option<i64>> {
     let date = (date_ms != 0).then_some(date_ms);
@@ -415,7 +463,7 @@ fn to_proto_with(
     let opened_key = key3(&material.course_id, &material.material_id, view.actor.user_id());
     Ok(v1::Material {
         opened: view.store.contains(tables::MaterialsOpened, &opened_key)?,
-        file: Some(file::file_ref(view.store, &material.file_id)?),
+        file: Some(document::file_ref_for(view.store, access, &material.file_id)?),
         kind: material.kind,
         opened_count,
         material_id: material.material_id,
@@ -427,6 +475,8 @@ fn to_proto_with(
         release_at_ms: material.release_at_ms,
         created_at_ms: material.created_at_ms,
         revision: material.revision,
+        released_by_hand: material.released_by_hand,
+        used_by: Vec::new(),
     })
 }
 
@@ -451,6 +501,8 @@ fn no_module(module_id: &str) -> Failure {
     because::no_module(&module_id).into()
 }
 
+#[cfg(test)]
+mod hidden_tests;
 #[cfg(test)]
 #[path = "materials_tests.rs"]
 mod tests;

@@ -12,6 +12,7 @@
 
 use std::collections::BTreeMap;
 
+use lectern_markdown::without_comments;
 use lectern_proto::internal::v1::{FileRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, CourseState, MaterialKind, SearchKind, ThreadVisibility};
 
@@ -400,7 +401,7 @@ pub fn document_meta(store: &dyn Store, course_id: &str, document: &DocumentId) 
                 // The creation time is fixed and every edit increments the revision, so the sum changes with every
                 // edit.
                 let version = it.created_at_ms + i64::from(it.revision);
-                (it.title, VisibleTo::ByCourse { from_ms: 0 }, 0, version.to_string())
+                (it.title, VisibleTo::ByCourse { from_ms: 0 }, 0, format!("{version}.uncommented"))
             })
         }
     };
@@ -428,6 +429,8 @@ fn material_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<
     let stamp = match it.kind() {
         // Earlier releases garbled the formulas of PDFs.
         MaterialKind::Pdf => format!("{}.formulas", it.file_id),
+        // Earlier releases indexed the comments of pages.
+        MaterialKind::Markdown => format!("{}.uncommented", it.file_id),
         _ if file.is_some_and(|file| is_docx(&file.name)) => format!("{}.docx", it.file_id),
         _ => it.file_id,
     };
@@ -449,13 +452,15 @@ fn assignment_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Optio
     let extensions = extension::of_assignment(store, &it)?;
     let extension_opens = extensions.values().filter_map(|it| it.unlock).map(|unlock| unlock.at_ms.unwrap_or(0));
     let opens = extension_opens.chain([settings.unlock_at_ms.unwrap_or(0)]).min().unwrap_or(0);
-    let text = digest(&settings.description);
+    let text = digest(&without_comments(&settings.description));
     Ok(Some((settings.title, visible_to, opens, text)))
 }
 
 /// Returns a document's current text, or `None` if the document no longer exists or has no text.
 pub fn text(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result<Option<Text>> {
-    let one_page = |text: String| Text::Pages(vec![v1::Page { number: 1, text, scanned: false }]);
+    let one_page = |text: String| {
+        Text::Pages(vec![v1::Page { number: 1, text: without_comments(&text).into_owned(), scanned: false }])
+    };
     Ok(match document {
         DocumentId::Material(id) => {
             let record = store.record(tables::Materials, &key2(course_id, id))?;

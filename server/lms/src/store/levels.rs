@@ -83,6 +83,9 @@ pub const ONE_TIME_JOINS: u32 = 10;
 pub const KEEP_TIMES: u32 = 10;
 /// From this level, a course stores the merge base for its folder, and modules and materials have revisions.
 pub const COURSE_FOLDERS: u32 = 10;
+/// From this level, students download pages without comments, pictures cause no notifications, and materials and
+/// modules record a release by hand.
+pub const HIDDEN_MATERIAL: u32 = 11;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.

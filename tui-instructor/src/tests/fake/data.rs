@@ -506,7 +506,7 @@ pub(super) fn library() -> material::Library {
         name: name.into(),
         position: 1,
         release_at_ms: release,
-        revision: 0,
+        ..Default::default()
     };
     let item = |slug: &str, title: &str, module: &str, kind: v1::MaterialKind| v1::Material {
         material_id: slug.into(),

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::former_students::is_former;
-use crate::requests::materials::open;
+use crate::requests::materials::{open, open_released};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
@@ -14,7 +14,7 @@ use crate::store::{Order, StoreExt, lookup, tables};
 /// Records the first time that a student opens a material. Does nothing if the caller is not a student.
 pub(crate) fn mark_opened(tx: &mut Tx<'_, '_>, request: &v1::MarkOpenedRequest) -> Result<v1::MarkOpenedResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
-    let mut material = open(&tx.view(), &access, &request.material)?;
+    let mut material = open_released(&tx.view(), &access, &request.material)?;
     let user_id = tx.actor.user_id().to_owned();
     let key = key3(&access.course.course_id, &material.material_id, &user_id);
     if access.is_student() && !tx.store.contains(tables::MaterialsOpened, &key)? {

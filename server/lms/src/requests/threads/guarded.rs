@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use lectern_fingerprint::Quotes;
+use lectern_markdown::without_comments;
 use lectern_proto::internal::v1::{CourseRecord, ThreadRecord};
 use lectern_proto::v1;
 
@@ -78,7 +79,7 @@ fn quoted_assignments(
     let (prefix, limit) = (key1(&course.course_id), assignment::MAX_ASSIGNMENTS);
     paging::each(view.store, tables::Assignments, &prefix, limit, |assignment| {
         let description = assignment.settings.as_ref().map_or("", |settings| &settings.description);
-        let is_quoted = quizzes.contains(&assignment.slug) || quotes.contains(description);
+        let is_quoted = quizzes.contains(&assignment.slug) || quotes.contains(&without_comments(description));
         if !assignment.deleted
             && assignment::is_published(&assignment)
             && is_quoted

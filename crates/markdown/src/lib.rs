@@ -1,0 +1,47 @@
+//! Finds the comments and pictures in a course's texts, so that the server can keep them from students.
+
+mod comments;
+mod pictures;
+
+use pulldown_cmark::{Options, Parser};
+
+pub use comments::without_comments;
+pub use pictures::{Pictures, is_picture, picture_key};
+
+/// The size of the largest file that is searched for comments and pictures. Lectern's reader shows no larger text.
+pub const MAX_DOCUMENT_BYTES: u64 = 8 << 20;
+
+/// A type of file that can have comments and pictures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Format {
+    /// A Markdown page.
+    Page,
+    /// R Markdown or Quarto, which students edit and run.
+    Literate,
+    /// A Jupyter notebook.
+    Notebook,
+    /// A web page.
+    Html,
+}
+
+impl Format {
+    /// Returns the format that a file's name indicates.
+    pub fn of(file_name: &str) -> Option<Self> {
+        match &*extension(file_name) {
+            "md" | "markdown" => Some(Self::Page),
+            "rmd" | "qmd" => Some(Self::Literate),
+            "ipynb" => Some(Self::Notebook),
+            "html" | "htm" => Some(Self::Html),
+            _ => None,
+        }
+    }
+}
+
+fn extension(file_name: &str) -> String {
+    file_name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
+}
+
+fn parser(markdown: &str) -> Parser<'_> {
+    // Without footnotes, their indented paragraphs would count as code.
+    Parser::new_ext(markdown, Options::ENABLE_FOOTNOTES)
+}
