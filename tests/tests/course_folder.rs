@@ -3,8 +3,9 @@
 use std::fs;
 use std::path::PathBuf;
 
-use lectern_tests::Class;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::RunResult;
+use lectern_tests::{Class, wait};
 use serde_json::{Value, json};
 
 const REFUSED: i32 = 1;
@@ -19,7 +20,10 @@ struct Example {
 impl Example {
     fn new() -> Self {
         let class = Class::with_nodes(1);
-        class.await_git_history();
+        wait::until("the feature level", TIMEOUT, || {
+            let level = class.cluster.status()["feature_level"].as_u64()?;
+            (level >= u64::from(lectern_lms::levels::HIDDEN_MATERIAL)).then_some(())
+        });
         let example = Self { dir: class.cluster.path("demo"), class };
         example.course("init", &[]).ok();
         example.course("check", &[]).ok();
@@ -34,6 +38,24 @@ impl Example {
 
     fn run(&self, line: &str) -> Value {
         self.class.admin.run_line(line).json()
+    }
+
+    fn write(&self, name: &str, content: &str) {
+        self.class.file(&format!("demo/{name}"), content);
+    }
+
+    fn git(&self, line: &str) {
+        let line = format!("-c user.name=T -c user.email=t@example.org {line}");
+        let output = self.class.admin.git(&self.dir, &line.split(' ').collect::<Vec<_>>()).output().expect("git runs");
+        assert!(output.status.success(), "{output:?}");
+    }
+
+    /// Publishes a course with ada in it, and returns the slugs of the materials that she sees.
+    fn publish(&self, course: &str) -> Value {
+        self.run(&format!("course publish {course}"));
+        self.run(&format!("roster add {course} ada"));
+        let listed = self.class.student.run(&["material", "list", course]).json();
+        listed["materials"].as_array().expect("a list").iter().map(|it| it["slug"].clone()).collect()
     }
 
     fn read(&self, name: &str) -> String {
@@ -128,4 +150,64 @@ fn plan_shows_whose_grades_change() {
     fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
     example.course("apply", &["--yes", "--delete", "--overwrite", "hw1"]).refused(REFUSED, "WRONG_STATE");
     example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");
+}
+
+#[test]
+fn hidden_material_stays_hidden_in_both_terms() {
+    let example = Example::new();
+    // The page is longer than one chunk of a download.
+    let visible = format!("Count the wombats.\n\n{}", "More text.\n".repeat(30_000));
+    example.write("materials/lab.md", &format!("<!-- eleventy -->{visible}"));
+    example.write("materials/solved.md", "+++\nrelease = 'never'\n+++\n![](tree.png)\n");
+    example.write("materials/tree.png", "pixels");
+    example.course("apply", &["--yes"]).ok();
+    example.assert_in_step();
+    assert_eq!(example.publish("demo"), json!(["lab", "welcome"]));
+
+    let student = &example.class.student;
+    let hits = |word| student.run(&["search", word]).json()["hits"].clone();
+    wait::until("the search index", TIMEOUT, || (hits("wombats") != json!([])).then_some(()));
+    assert_eq!(hits("eleventy"), json!([]));
+    assert!(!student.text_output(&["material", "read", "demo/lab"]).contains("eleventy"));
+    let saved = example.class.cluster.path("lab.md");
+    student.run(&["material", "save", "demo/lab", "--output", saved.to_str().expect("UTF-8")]).ok();
+    assert_eq!(fs::read_to_string(saved).expect("it exists"), visible);
+
+    example.run("material update demo/solved --release none");
+    let module = example.run("module list demo")["modules"][0]["id"].as_str().expect("an id").to_owned();
+    for release in ["never", "none"] {
+        example.run(&format!("module update demo {module} --release {release}"));
+    }
+    example.course("pull", &[]).ok();
+    let first_day = example.run("course copy demo next --shift 26w")["first_day"].clone();
+    assert_eq!(first_day["hidden"]["materials"], json!(["solved"]));
+    assert_eq!(first_day["visible"]["materials"], json!(["lab"]));
+    // Last term's folder must not release them again.
+    example.course("apply", &["--yes", "--course", "next"]).ok();
+    assert_eq!(example.publish("next"), json!(["lab"]));
+}
+
+#[test]
+fn windows_checkout_changes_nothing() {
+    let example = Example::new();
+    fs::remove_file(example.dir.join(".gitattributes")).expect("it exists");
+    example.write("questions/lf.toml", "[[item]]\nkey = 'lf'\nkind = 'essay'\nprompt = \"\"\"A\nB\"\"\"\n");
+    // These reach the server with CRLF, as every file of a Windows clone did with release 0.3.
+    example
+        .write("questions/crlf.toml", "[[item]]\r\nkey = 'crlf'\r\nkind = 'essay'\r\nprompt = \"\"\"C\r\nD\"\"\"\r\n");
+    example.write("materials/crlf.md", "+++\r\ntitle = 'A'\r\n+++\r\nOld\r\n");
+    example.course("apply", &["--yes"]).ok();
+    for line in ["init", "config core.autocrlf true", "add .", "commit -m Add", "rm -r .", "reset --hard"] {
+        example.git(line);
+    }
+    assert!(example.read("assignments/hw1/tests/autograding.json").contains("\r\n"));
+    example.assert_in_step();
+
+    example.edit("materials/crlf.md", "Old", "New");
+    example.course("apply", &["--yes"]).ok();
+    example.assert_in_step();
+    let pulled = example.class.cluster.path("pulled");
+    example.class.admin.run(&["course", "pull", pulled.to_str().expect("UTF-8"), "--course", "demo"]).ok();
+    assert!(fs::read_to_string(pulled.join("materials/crlf.md")).expect("it exists").ends_with("New\n"));
+    assert!(pulled.join(".gitattributes").exists());
 }

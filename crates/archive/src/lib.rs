@@ -47,8 +47,7 @@ pub use read::Archive;
 pub use shift::{Shift, first_date};
 pub use write::Writer;
 
-/// The release date of a module or material that stays hidden: the start of the year 9999.
-pub const NEVER: i64 = 253_370_764_800_000;
+pub use lectern_proto::NEVER;
 
 /// An error while reading or writing a folder or an archive.
 #[derive(Debug, thiserror::Error)]

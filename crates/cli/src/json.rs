@@ -149,6 +149,7 @@ pub fn material(material: &v1::Material) -> Value {
         "kind": enum_name(material.kind().as_str_name(), "MATERIAL_KIND"),
         "file": material.file.as_ref().map(file), "module_id": material.module_id, "position": material.position,
         "release_at": time(material.release_at_ms), "opened": material.opened, "opened_count": material.opened_count,
+        "released_by_hand": material.released_by_hand, "used_by": material.used_by,
     })
 }
 

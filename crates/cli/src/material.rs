@@ -43,7 +43,7 @@ pub enum ReadCommand {
 /// Runs a material subcommand.
 pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
     match command {
-        ReadCommand::List { course } => list(&course, session).await,
+        ReadCommand::List { course } => list(&course, Viewer::Student, session).await,
         ReadCommand::Read { material, pages } => read_pages(&material, pages, session).await,
         ReadCommand::Save { material, output, force } => {
             let found = get(&material, session).await?;
@@ -71,7 +71,39 @@ fn with_list_advice(error: Error, material: &AssignmentRef) -> Error {
     error.if_not_found(format!("run `material list {}`", material.course))
 }
 
-async fn list(course: &CourseArg, session: &Session) -> Result<()> {
+/// Whom a list of materials is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Viewer {
+    /// A student, who wants to know which materials are new.
+    Student,
+    /// Staff, who want to know which materials students can see.
+    Staff,
+}
+
+/// Names the text that a picture is released with, such as `with solutions`. Returns `None` if no text uses it.
+pub fn shown_with(material: &v1::Material) -> Option<String> {
+    let (first, others) = material.used_by.split_first()?;
+    let name = match first.split_once('/') {
+        Some(("question", number)) => format!("question {number}"),
+        Some(("announcement", _)) => "an announcement".into(),
+        Some((_, slug)) => slug.into(),
+        None => first.clone(),
+    };
+    let more = if others.is_empty() { String::new() } else { format!(" +{}", others.len()) };
+    Some(format!("with {}{more}", text::clean(&name)))
+}
+
+fn visibility(material: &v1::Material, modules: &[v1::Module]) -> String {
+    let module = modules.iter().find(|module| module.module_id == material.module_id);
+    match material.release_at_ms.max(module.and_then(|module| module.release_at_ms)) {
+        Some(lectern_proto::NEVER) => "never".into(),
+        Some(at) if at > text::now_ms() => format!("from {}", text::time(at)),
+        _ => shown_with(material).unwrap_or_else(|| "now".into()),
+    }
+}
+
+/// Prints a course's materials.
+pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Result<()> {
     let modules = pages::all(session, |page_token| v1::ListModulesRequest {
         course: course.to_string(),
         page_token,
@@ -97,10 +129,15 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
                 module_name(&material.module_id).to_owned(),
                 json::enum_name(material.kind().as_str_name(), "MATERIAL_KIND"),
                 material.file.as_ref().map_or_else(String::new, |file| text::size(file.size)),
-                if material.opened { "opened".into() } else { "new".into() },
+                match viewer {
+                    Viewer::Staff => visibility(material, &modules),
+                    Viewer::Student if material.opened => "opened".into(),
+                    Viewer::Student => "new".into(),
+                },
             ]
         });
-        let columns = [keep("material"), cut("title"), cut("module"), spare("kind"), spare("size"), keep("")];
+        let state = keep(if viewer == Viewer::Staff { "visible" } else { "" });
+        let columns = [keep("material"), cut("title"), cut("module"), spare("kind"), spare("size"), state];
         text::table(&columns, rows, "This course has no materials yet.")
     })
 }

@@ -28,7 +28,7 @@ pub enum MaterialCommand {
         /// The module's name or id.
         #[arg(long, default_value = "")]
         module: String,
-        /// When the material becomes visible to students.
+        /// When the material becomes visible to students; `never` hides it.
         #[arg(long)]
         release: Option<String>,
     },
@@ -45,7 +45,7 @@ pub enum MaterialCommand {
         /// The position in the module, starting at 1.
         #[arg(long)]
         position: Option<u32>,
-        /// When the material becomes visible to students; `none` for immediately.
+        /// When the material becomes visible to students; `none` for immediately, `never` to hide it.
         #[arg(long)]
         release: Option<String>,
         /// A file to replace the current one.

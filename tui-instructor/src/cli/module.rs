@@ -12,7 +12,7 @@ pub enum ModuleCommand {
         course: CourseArg,
         /// The module's name.
         name: String,
-        /// When the module becomes visible to students.
+        /// When the module becomes visible to students; `never` hides it.
         #[arg(long)]
         release: Option<String>,
     },
@@ -33,7 +33,7 @@ pub enum ModuleCommand {
         /// The position in the course, starting at 1.
         #[arg(long)]
         position: Option<u32>,
-        /// When the module becomes visible to students; `none` for immediately.
+        /// When the module becomes visible to students; `none` for immediately, `never` to hide it.
         #[arg(long)]
         release: Option<String>,
     },

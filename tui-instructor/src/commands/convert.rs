@@ -50,7 +50,8 @@ pub fn run(args: &ConvertCourseArgs, session: &Session) -> Result<()> {
     let report = dir.join(REPORT);
     let saved = folder::save(dir, &files, |stored| contents.read(stored))
         .map_err(|problem| Error::local_file(format!("{} was not written: {problem}", dir.display())))
-        .and_then(|()| fs::write(&report, report_text(&notes)).map_err(|error| Error::io(&report, error)));
+        .and_then(|()| fs::write(&report, report_text(&notes)).map_err(|error| Error::io(&report, error)))
+        .and_then(|()| super::whole_course::write_git_attributes(dir));
     if saved.is_err() && !existed {
         // Remove the partly written folder, so that nobody applies half a course by mistake. Ignore a failed cleanup,
         // so that the original error is reported.

@@ -48,6 +48,11 @@ pub fn parse_release(option: Option<&str>, zone: &TimeZone) -> Result<Option<i64
     match option {
         None => Ok(None),
         Some("none") => Ok(Some(0)),
-        Some(date) => parse_start(date, zone).map(Some),
+        Some(date) => parse_release_date(date, zone).map(Some),
     }
+}
+
+/// Parses when a module or material is released: a date, or `never`.
+pub fn parse_release_date(text: &str, zone: &TimeZone) -> Result<i64> {
+    if text == "never" { Ok(lectern_proto::NEVER) } else { parse_start(text, zone) }
 }

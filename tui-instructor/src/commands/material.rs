@@ -16,7 +16,7 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
     match command {
         ModuleCommand::Create { course, name, release } => {
             let zone = course_zone(&course, session).await?;
-            let release_at_ms = release.as_deref().map(|date| dates::parse_start(date, &zone)).transpose()?;
+            let release_at_ms = release.as_deref().map(|date| dates::parse_release_date(date, &zone)).transpose()?;
             let module = create_module(&course, name, release_at_ms, session).await?;
             session.show(json::module(&module), || format!("Created module {}.", text::clean(&module.name)))
         }
@@ -28,7 +28,11 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
                     vec![
                         module.position.to_string(),
                         module.name.clone(),
-                        text::optional_time(module.release_at_ms),
+                        if module.release_at_ms == Some(lectern_proto::NEVER) {
+                            "never".into()
+                        } else {
+                            text::optional_time(module.release_at_ms)
+                        },
                         module.module_id.clone(),
                     ]
                 });
@@ -59,10 +63,13 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
 
 pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
     match command {
+        MaterialCommand::Read(material::ReadCommand::List { course }) => {
+            material::list(&course, material::Viewer::Staff, session).await
+        }
         MaterialCommand::Read(command) => material::read(command, session).await,
         MaterialCommand::Add { course, file, slug, title, module, release } => {
             let zone = course_zone(&course, session).await?;
-            let release_at_ms = release.as_deref().map(|date| dates::parse_start(date, &zone)).transpose()?;
+            let release_at_ms = release.as_deref().map(|date| dates::parse_release_date(date, &zone)).transpose()?;
             let module_id = find_module(&course, &module, session).await?;
             let added = add(&course, &file, slug, title, module_id, release_at_ms, session).await?;
             session.show(json::material(&added), || format!("Added {course}/{}.", added.slug))

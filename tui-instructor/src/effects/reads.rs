@@ -622,11 +622,11 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
             Ok(filled_preview(check_auth(filled, reply).await?, path))
         }
         ImportFiles::Copy(wanted) => {
-            let due = check_auth(whole_course::preview_copy(&wanted, session).await, reply).await?;
-            let counts = vec![(u32::try_from(due.len()).unwrap_or(u32::MAX), "assignments")];
+            let (assignments, rows) = check_auth(whole_course::preview_copy(&wanted, session).await, reply).await?;
+            let counts = vec![(u32::try_from(assignments).unwrap_or(u32::MAX), "assignments")];
             let action = v1::ImportAction::Create.into();
             let row = |(subject, message)| v1::ImportRow { action, subject, message, ..Default::default() };
-            Ok(Preview { change: Change::CopyCourse(wanted), rows: due.into_iter().map(row).collect(), counts })
+            Ok(Preview { change: Change::CopyCourse(wanted), rows: rows.into_iter().map(row).collect(), counts })
         }
         ImportFiles::Grades { request, file, excuses } => preview_grades(session, *request, file, excuses, reply).await,
     }

@@ -300,8 +300,15 @@ fn module_form(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> For
     .on_success(|_, cx| cx.toast(Tone::Good, "Module saved."))
 }
 
-fn release_cell(at: Option<i64>, ctx: &RenderContext) -> Line<'static> {
+fn release_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
+    let at = release_time(row);
+    if at.is_none_or(|at| at <= ctx.now_ms)
+        && let Some(texts) = row.material.as_ref().and_then(lectern_cli::material::shown_with)
+    {
+        return Line::styled(texts, ctx.theme.dim);
+    }
     match at {
+        Some(lectern_proto::NEVER) => Line::styled("never", ctx.theme.warn),
         None => Line::styled("now", ctx.theme.dim),
         Some(at) if at <= ctx.now_ms => Line::styled(format!("since {}", ctx.time(at)), ctx.theme.dim),
         Some(at) => Line::styled(format!("from {}", ctx.time(at)), ctx.theme.warn),
@@ -339,7 +346,7 @@ fn columns() -> Vec<Column<Row>> {
         })
         .right()
         .drop_order(4),
-        Column::new("visible", Width::Fixed(22), |row: &Row, ctx| release_cell(release_time(row), ctx)).drop_order(1),
+        Column::new("visible", Width::Fixed(22), release_cell).drop_order(1),
         Column::new("opened", Width::Fixed(6), |row: &Row, ctx| match &row.material {
             Some(material) => words::count(material.opened_count, ctx),
             None => Line::default(),

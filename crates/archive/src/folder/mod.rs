@@ -9,6 +9,7 @@
 //! after, and edits only the settings that differ. Comments and layout survive that way.
 
 mod document;
+mod exposure;
 mod legacy;
 mod links;
 mod pages;
@@ -199,6 +200,12 @@ pub fn is_junk(path: &str) -> bool {
             || name.ends_with('~')
             || (name.starts_with('.') && extension(name) == "swp")
     })
+}
+
+/// Returns the digest that the file at `path` has in the course. A page is stored without its front matter.
+pub fn content_digest(path: &str, bytes: &[u8]) -> String {
+    let text = if path.starts_with(MATERIALS) { pages::text(path, bytes) } else { "" };
+    StoredFile::of("", &bytes[pages::front_matter(text).map_or(0, |front| front.len)..]).digest
 }
 
 fn file_name(path: &str) -> &str {

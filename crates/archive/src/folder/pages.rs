@@ -70,6 +70,12 @@ pub(super) fn is_page(path: &str) -> bool {
     matches!(extension(path).as_str(), "md" | "markdown")
 }
 
+/// Returns a page's text, or nothing for another file. The text ends at the first invalid byte, because a page that
+/// isn't valid UTF-8 can still have front matter.
+pub(super) fn text<'a>(path: &str, bytes: &'a [u8]) -> &'a str {
+    if is_page(path) { bytes.utf8_chunks().next().map_or("", |it| it.valid()) } else { "" }
+}
+
 /// Returns a material's default key, which comes from its file name. An index page uses its directory's name instead.
 pub(super) fn default_key(path: &str) -> String {
     let is_index = matches!(stem(path).to_lowercase().as_str(), "index" | "readme") && path.matches('/').count() > 1;

@@ -12,7 +12,9 @@ use serde_json::Value;
 
 use super::document::{self, Lines};
 use super::links::{self, Link};
-use super::{COURSE_FILE, FORMAT, Folder, Location, Original, SYLLABUS, Source, Today, is_junk, legacy, pages, schema};
+use super::{
+    COURSE_FILE, FORMAT, Folder, Location, Original, SYLLABUS, Source, Today, exposure, is_junk, legacy, pages, schema,
+};
 use crate::check::{self, is_safe_path};
 use crate::kinds::StoredFile;
 use crate::parts::{Fault, Fields, Kind, Part, PartId, Parts};
@@ -48,6 +50,7 @@ pub fn read(source: &mut dyn Source, today: &Today) -> std::result::Result<Folde
         origins: BTreeMap::new(),
         lines: BTreeMap::new(),
         links: Vec::new(),
+        commented: Vec::new(),
         problems: Vec::new(),
         text_bytes: 0,
     };
@@ -92,6 +95,8 @@ struct Reader<'a> {
     origins: BTreeMap<PartId, (String, String)>,
     lines: BTreeMap<String, Lines>,
     links: Vec<Link>,
+    /// The files that students get with their HTML comments.
+    commented: Vec<String>,
     problems: Vec<Problem>,
     text_bytes: usize,
 }
@@ -138,6 +143,15 @@ impl Reader<'_> {
             exact = named.unwrap_or(exact);
         }
         self.problem_at(path, &exact, fault.message)
+    }
+
+    /// Reads a material, a starter file or a test.
+    fn content(&mut self, path: &str) -> Result<Vec<u8>> {
+        let bytes = read_file(&mut *self.source, path)?;
+        if exposure::hands_out_comments(path, &bytes) {
+            self.commented.push(path.into());
+        }
+        Ok(bytes)
     }
 
     fn text(&mut self, path: &str) -> Result<String> {
@@ -318,6 +332,7 @@ impl Reader<'_> {
             return Err(faults.into_iter().map(|fault| self.locate(fault)).collect());
         }
         self.folder.warnings.extend(links::warnings(&self.links, &course));
+        self.folder.warnings.extend(exposure::warnings(&course, self.commented));
         self.folder.layout.taken = self.paths.iter().map(|path| path.to_lowercase()).collect();
         Ok(Folder { course, ..self.folder })
     }

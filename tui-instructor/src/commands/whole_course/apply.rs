@@ -42,7 +42,7 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
 
 /// Runs `course plan`, which shows what `course apply` would change.
 pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
-    let directory = Directory::open(&args.folder.dir)?;
+    let directory = Directory::open_for(&args.folder.dir, args.folder.course.as_deref(), session).await?;
     directory.warn(session);
     let review = Box::pin(Review::new(args, &directory, &mut directory.files()?, session)).await?;
     session.show(review.to_json(args, false), || review.describe(args))
@@ -50,7 +50,8 @@ pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
 
 /// Runs `course apply`. Shows the planned changes, asks for confirmation, and makes them on the server.
 pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
-    let (folder, directory) = (&args.plan.folder, Directory::open(&args.plan.folder.dir)?);
+    let folder = &args.plan.folder;
+    let directory = Directory::open_for(&folder.dir, folder.course.as_deref(), session).await?;
     directory.warn(session);
     let mut files = directory.files()?;
     let mut review = Box::pin(Review::new(&args.plan, &directory, &mut files, session)).await?;

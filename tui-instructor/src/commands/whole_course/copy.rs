@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use super::create::{self, CreateOptions, IfExisting, Outcome};
 use super::engine::Wanted;
 use super::files::Files;
+use super::first_day::FirstDay;
 use super::live::Live;
 use super::{Listener, invalid};
 use crate::cli::CopyCourseArgs;
@@ -47,6 +48,13 @@ struct DueDateChange {
     after: Option<i64>,
 }
 
+/// How the copy differs from its original.
+struct Summary {
+    due: Vec<DueDateChange>,
+    zone: TimeZone,
+    first_day: FirstDay,
+}
+
 pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
     let options = CopyOptions {
         from: args.from.to_string(),
@@ -59,40 +67,41 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
         announcements: args.announcements,
         add: args.add,
     };
-    if args.preview {
-        let (due, zone, made) = dry_run(&options, session).await?;
-        return show(args, &due, &zone, &made, session);
-    }
-    let (due, zone, made) =
+    let (summary, made) = if args.preview {
+        dry_run(&options, session).await?
+    } else {
         super::with_terminal_listener(session, async |listener| copy_with_listener(&options, listener, session).await)
-            .await?;
-    show(args, &due, &zone, &made, session)
+            .await?
+    };
+    show(args, &summary, &made, session)
 }
 
 /// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
-async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Vec<DueDateChange>, TimeZone, Outcome)> {
-    let (source, wanted, zone) = prepare(options, session).await?;
+async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Summary, Outcome)> {
+    let (source, wanted, summary) = prepare(options, session).await?;
     let (seed, quiet) = (seed(&source, options), Listener { note: &|_| {}, progress: &|_| {} });
     let made = create::preview(&create_options(options, &seed, quiet), &wanted, session).await?;
-    Ok((due_dates(&source.course, &wanted.course), zone, made))
+    Ok((summary, made))
 }
 
-/// Reads the original course. Returns the original, the planned copy, and the copy's time zone.
-async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, TimeZone)> {
+/// Reads the original course. Returns the original, the planned copy, and how they differ.
+async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, Summary)> {
     let source = Box::pin(Live::read(&options.from, &Course::default(), true, session)).await?;
     // Build the copy from `parts`, which omits the quizzes' access codes. The copy needs new codes, because last term's
     // students know the old ones.
     let (mut course, zone) = apply_options(options, source.parts.to_course().map_err(invalid)?)?;
     normalize(&mut course);
+    let first_day = FirstDay::prepare(&mut course, &source);
+    let summary = Summary { due: due_dates(&source.course, &course), zone, first_day };
     let mut original = source.course.clone();
     original.about.slug.clone_from(&options.to);
     let original = Some(Parts::of(&original).map_err(invalid)?);
-    Ok((source, Wanted { course, original, ..Wanted::default() }, zone))
+    Ok((source, Wanted { course, original, ..Wanted::default() }, summary))
 }
 
-/// Returns each assignment's slug with a description of its new and old due dates, without changing anything.
-pub async fn preview(options: &CopyOptions, session: &Session) -> Result<Vec<(String, String)>> {
-    let (due, zone, _) = dry_run(options, session).await?;
+/// Returns the number of assignments, and rows that describe their due dates and the first day. Changes nothing.
+pub async fn preview(options: &CopyOptions, session: &Session) -> Result<(usize, Vec<(String, String)>)> {
+    let (Summary { due, zone, first_day }, _) = dry_run(options, session).await?;
     let describe = |due: DueDateChange| match due.after {
         Some(_) => format!(
             "due {}; in {} it was {}",
@@ -102,7 +111,10 @@ pub async fn preview(options: &CopyOptions, session: &Session) -> Result<Vec<(St
         ),
         None => "no due date".into(),
     };
-    Ok(due.into_iter().map(|due| (due.assignment.clone(), describe(due))).collect())
+    Ok((
+        due.len(),
+        due.into_iter().map(|due| (due.assignment.clone(), describe(due))).chain(first_day.rows()).collect(),
+    ))
 }
 
 /// Creates the copy as an unpublished course. Keeps anything that an interrupted run already created.
@@ -116,13 +128,13 @@ async fn copy_with_listener(
     options: &CopyOptions,
     listener: Listener<'_>,
     session: &Session,
-) -> Result<(Vec<DueDateChange>, TimeZone, Outcome)> {
-    let (source, wanted, zone) = prepare(options, session).await?;
+) -> Result<(Summary, Outcome)> {
+    let (source, wanted, summary) = prepare(options, session).await?;
     let (seed, mut files) = (seed(&source, options), Files::new(source.places.clone())?);
     let how = create_options(options, &seed, listener);
     let before = create::course(&how, &wanted.course, session).await?;
     let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
-    Ok((due_dates(&source.course, &wanted.course), zone, made))
+    Ok((summary, made))
 }
 
 /// Returns a string that identifies this copy, so that an interrupted run can be resumed. The string includes the start
@@ -197,17 +209,12 @@ fn format_time(ms: Option<i64>, zone: &TimeZone) -> String {
     }
 }
 
-fn show(
-    args: &CopyCourseArgs,
-    due: &[DueDateChange],
-    zone: &TimeZone,
-    outcome: &Outcome,
-    session: &Session,
-) -> Result<()> {
+fn show(args: &CopyCourseArgs, summary: &Summary, outcome: &Outcome, session: &Session) -> Result<()> {
+    let Summary { due, zone, first_day } = summary;
     let date = |due: &DueDateChange| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
     let value = json!({
         "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": outcome.made,
-        "differences": outcome.differences_json,
+        "differences": outcome.differences_json, "first_day": first_day.to_json(),
         "assignments": due.iter().map(date).collect::<Value>(),
     });
     session.show(value, || {
@@ -224,7 +231,8 @@ fn show(
                 format!("{to}: created {made}. Check it, then show it to students: course publish {to}")
             }
         };
-        format!("{table}\n\n{end}{}", outcome.differences_text())
+        let first_day = if made.is_empty() { Vec::new() } else { first_day.describe(to) };
+        [vec![table], first_day, vec![end]].concat().join("\n\n") + &outcome.differences_text()
     })
 }
 

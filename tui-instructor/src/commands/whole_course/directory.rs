@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_archive::Problem;
 use lectern_archive::folder::{self, COURSE_FILE, Folder, Source, Today, is_course_path, is_junk};
+use lectern_cli::line_ends::{converted_files, to_lf};
 use lectern_cli::{Error, Result, Session, output, text, zone};
 use lectern_client::{private_file, read_regular, walk_directory};
 use lectern_platform::System;
@@ -14,6 +15,8 @@ use lectern_proto::MAX_FILE_BYTES;
 
 use super::engine::Wanted;
 use super::files::{Files, Place};
+use super::line_ends::Stored;
+use super::live::{self, Live};
 
 /// The maximum number of problems to list in the error for an invalid folder.
 const MAX_PROBLEMS: usize = 50;
@@ -29,6 +32,11 @@ struct Paths {
     root: PathBuf,
     /// Maps each file's name, normalized to Unicode's composed form (NFC), to its actual path on disk.
     by_name: BTreeMap<String, PathBuf>,
+    /// The files to which git added CRLF line ends. They are read with LF, unless the server has them with CRLF.
+    converted: BTreeSet<PathBuf>,
+    stored: Stored,
+    /// The converted files that the server has with CRLF.
+    kept_crlf: BTreeSet<String>,
     /// The scripts read so far that have CRLF line endings, which Linux can't run.
     crlf_scripts: BTreeSet<String>,
     /// The files that git records as executable. Only used on Windows, where files have no executable bit.
@@ -47,10 +55,17 @@ impl Source for Paths {
     }
 
     fn read(&mut self, path: &str) -> io::Result<Vec<u8>> {
-        let bytes = read_regular(&self.get(path), MAX_FILE_BYTES).map_err(|error| match error {
+        let mut bytes = read_regular(&self.get(path), MAX_FILE_BYTES).map_err(|error| match error {
             Error::Io { source, .. } => source,
             other => io::Error::other(other.to_string()),
         })?;
+        if self.converted.contains(&self.get(path)) {
+            if self.stored.has_crlf(path, &bytes) {
+                self.kept_crlf.insert(path.to_owned());
+            } else {
+                bytes = to_lf(&bytes);
+            }
+        }
         if is_crlf_script(&bytes) {
             self.crlf_scripts.insert(path.to_owned());
         }
@@ -65,6 +80,22 @@ impl Source for Paths {
 impl Directory {
     /// Reads and validates a folder. The error lists every problem with its file and line.
     pub fn open(dir: &Path) -> Result<Self> {
+        Self::open_with(dir, Stored::default())
+    }
+
+    /// Reads a folder for comparing it with a course, by default the one that the folder names.
+    pub async fn open_for(dir: &Path, slug: Option<&str>, session: &Session) -> Result<Self> {
+        let directory = Self::open(dir)?;
+        let course = &directory.folder.course;
+        let slug = slug.unwrap_or(&course.about.slug);
+        if directory.paths.converted.is_empty() || live::find(slug, session).await?.is_none() {
+            return Ok(directory);
+        }
+        Self::open_with(dir, Stored::of(&Box::pin(Live::read(slug, course, false, session)).await?))
+    }
+
+    /// Reads a folder, and keeps the line ends of the files in `stored`.
+    pub fn open_with(dir: &Path, stored: Stored) -> Result<Self> {
         if !dir.join(COURSE_FILE).exists() {
             let dir = dir.display();
             return Err(Error::local_file(format!("{dir} has no {COURSE_FILE}. To start a folder: course init {dir}")));
@@ -72,12 +103,26 @@ impl Directory {
         let (walk, root) = (walk_directory(dir)?, canonicalize(dir).map_err(|error| Error::io(dir, error))?);
         let by_name = walk.files.into_iter().map(|file| (file.name, file.path)).collect();
         let executables = if System::CURRENT.is_unix() { BTreeSet::new() } else { super::git::executables(dir) };
-        let mut paths = Paths { root, by_name, crlf_scripts: BTreeSet::new(), executables };
+        let mut paths = Paths {
+            converted: converted_files(&root),
+            stored,
+            kept_crlf: BTreeSet::new(),
+            root,
+            by_name,
+            crlf_scripts: BTreeSet::new(),
+            executables,
+        };
         let today = Today { now_ms: text::now_ms(), zone: zone::current() };
         let mut folder = folder::read(&mut paths, &today).map_err(|problems| invalid_folder(dir, &problems))?;
         folder.warnings.extend(paths.crlf_scripts.iter().map(|name| {
             format!("{name} has Windows line ends, so Linux can't run it. Save it with LF, and add `* -text` to .gitattributes")
         }));
+        if let Some(name) = paths.kept_crlf.iter().find(|name| name.contains("tests/")) {
+            folder.warnings.push(format!(
+                "tests such as {name} have Windows line ends on the server, which can fail correct work. To replace \
+                 them, apply a clone made with `git clone -c core.autocrlf=false`"
+            ));
+        }
         if folder.is_legacy {
             return Ok(Self { folder, paths });
         }
@@ -118,7 +163,10 @@ impl Directory {
     pub fn files(&self) -> Result<Files> {
         let mut places = BTreeMap::new();
         for (digest, location) in &self.folder.contents {
-            places.insert(digest.clone(), Place::Local(self.paths.get(&location.path), location.offset));
+            let path = self.paths.get(&location.path);
+            let is_converted = self.paths.converted.contains(&path) && !self.paths.kept_crlf.contains(&location.path);
+            let place = if is_converted { Place::Converted } else { Place::Local };
+            places.insert(digest.clone(), place(path, location.offset));
         }
         Files::new(places)
     }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_archive::{Archive, StoredFile};
 use lectern_cli::bundle::Bundle;
+use lectern_cli::line_ends::to_lf;
 use lectern_cli::scratch::Scratch;
 use lectern_cli::{Error, Result, Session, transfer};
 use lectern_proto::v1;
@@ -18,6 +19,8 @@ use super::{bundles, invalid};
 pub enum Place {
     /// A local file, and the byte offset at which the content starts.
     Local(PathBuf, usize),
+    /// A local file to which git added CRLF line ends, and the content's offset once they are LF again.
+    Converted(PathBuf, usize),
     /// A file on the server.
     Stored(v1::FileRef),
     /// A file inside a zip file on the server.
@@ -57,6 +60,9 @@ impl Files {
         let mut content: Vec<u8> = Vec::new();
         match self.places.get(&file.digest).cloned() {
             Some(Place::Local(path, offset)) => content.extend(read_local(&path)?.get(offset..).unwrap_or_default()),
+            Some(Place::Converted(path, offset)) => {
+                content.extend(to_lf(&read_local(&path)?).get(offset..).unwrap_or_default());
+            }
             Some(Place::Stored(stored)) => content = transfer::download_bytes(&stored, session).await?,
             Some(Place::Zipped(zip)) => {
                 let bytes = transfer::download_bytes(&zip, session).await?;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 use lectern_archive::folder::is_course_path;
+use lectern_cli::line_ends::git;
 
 /// Appended to a commit id to record that the checkout had uncommitted changes when `course apply` ran.
 const DIRTY: char = '+';
@@ -16,12 +16,6 @@ pub struct Checkout {
     head: Option<String>,
     /// The paths of the course's files that have uncommitted changes or are not tracked.
     pub uncommitted: BTreeSet<String>,
-}
-
-/// Runs git in `dir` and returns its output, or `None` if git isn't installed or fails.
-fn git(dir: &Path, args: &[&str]) -> Option<String> {
-    let output = Command::new("git").arg("-C").arg(dir).args(args).stdin(Stdio::null()).output().ok()?;
-    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// Returns the paths in the folder that git records as executable.

@@ -10,6 +10,7 @@ use lectern_cli::{Error, Result, Session, text, zone};
 use serde_json::json;
 
 use super::invalid;
+use super::line_ends::{GIT_ATTRIBUTES, KEEP_LINE_ENDS};
 
 /// The files of the example course. `{slug}`, `{zone}` and `{due}` in their text are placeholders.
 const EXAMPLE: [(&str, &str); 9] = [
@@ -23,7 +24,6 @@ const EXAMPLE: [(&str, &str); 9] = [
     ("assignments/quiz1/quiz.toml", include_str!("example/assignments/quiz1/quiz.toml")),
     ("questions/basics.toml", include_str!("example/questions/basics.toml")),
 ];
-const GIT_ATTRIBUTES: &str = ".gitattributes";
 /// The example course's assignments are due this many days from today.
 const DUE_IN_DAYS: i64 = 14;
 
@@ -36,8 +36,7 @@ pub fn run(dir: &Path, session: &Session) -> Result<()> {
     let slug = slug.unwrap_or_else(|| "cs101".into());
     let mut files = example(&slug, &zone::current(), text::now_ms());
     if !dir.join(GIT_ATTRIBUTES).exists() {
-        let text = "# Keep line ends as they are. Git for Windows would change them, and break the tests.\n* -text\n";
-        files.insert(GIT_ATTRIBUTES.into(), Content::Text(text.into()));
+        files.insert(GIT_ATTRIBUTES.into(), Content::Text(KEEP_LINE_ENDS.into()));
     }
     folder::save(dir, &files, |_| Ok(Vec::new())).map_err(invalid)?;
     session.show(json!({"course": slug, "files": files.keys().collect::<Vec<_>>()}), || {

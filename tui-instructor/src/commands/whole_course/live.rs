@@ -1,7 +1,7 @@
 //! Reads a course from the cluster. Also reads and writes the course's merge base, which records each field as it was
 //! last applied from a folder.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::try_join_all;
 use lectern_archive::{
@@ -41,6 +41,12 @@ pub struct Live {
     /// The checkers' settings, by the assignment's slug.
     pub checkers: BTreeMap<String, v1::CheckerSettings>,
     pub places: Places,
+    /// True if students can see the course.
+    pub is_published: bool,
+    /// The modules and materials that were hidden until staff released them.
+    pub released_by_hand: BTreeSet<PartId>,
+    /// The texts that use each picture, by the material's slug.
+    pub used_by: BTreeMap<String, Vec<String>>,
 }
 
 /// An assignment's rubric, quiz, extensions and checker, which the server stores separately from the assignment.
@@ -65,6 +71,7 @@ impl Live {
     pub async fn read(slug: &str, wanted: &Course, with_base: bool, session: &Session) -> Result<Self> {
         let found = course::get(&CourseArg::new(slug), session).await?;
         let mut live = Self { course_id: found.course_id.clone(), ..Self::default() };
+        live.is_published = found.state() != v1::CourseState::Unpublished;
         live.course.about = About::new(&found);
         live.revisions.insert(PartId::single(Kind::Course), found.revision);
         live.read_lists(session).await?;
@@ -91,6 +98,7 @@ impl Live {
             [Kind::Module, Kind::Question, Kind::Announcement].map(part_ids);
         for (part, it) in module_ids.into_iter().zip(modules) {
             live.numbers.insert(part.clone(), it.position);
+            live.released_by_hand.extend(it.released_by_hand.then(|| part.clone()));
             live.identify(part, &it.module_id, it.revision);
         }
         for (part, it) in question_ids.into_iter().zip(items) {
@@ -228,6 +236,8 @@ impl Live {
         for it in materials {
             let part = PartId::new(Kind::Material, &it.slug);
             self.numbers.insert(part.clone(), it.position);
+            self.released_by_hand.extend(it.released_by_hand.then(|| part.clone()));
+            self.used_by.insert(it.slug.clone(), it.used_by);
             self.identify(part, &it.material_id, it.revision);
             let module = modules.iter().position(|module| module.module_id == it.module_id).map(|index| index + 1);
             let file = self.add_file(&it.file.unwrap_or_default());

@@ -17,7 +17,7 @@ use crate::commands::registrar;
 /// Creates the course that the folder describes. Existing parts are left unchanged. So is an existing course's state,
 /// such as whether it is published.
 pub async fn run(dir: &Path, session: &Session) -> Result<()> {
-    let directory = Directory::open(dir)?;
+    let directory = Directory::open_for(dir, None, session).await?;
     directory.warn(session);
     let (wanted, people, mut files) = (directory.wanted(None), &directory.folder.people, directory.files()?);
     let slug = wanted.course.about.slug.clone();

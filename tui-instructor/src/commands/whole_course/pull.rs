@@ -17,6 +17,7 @@ use super::engine::Comparison;
 use super::files::Files;
 use super::git::Checkout;
 use super::invalid;
+use super::line_ends::{Stored, write_git_attributes};
 use super::live::{Live, save_base};
 use super::report::{self, Direction, Reporter};
 use crate::cli::{FolderArgs, PullCourseArgs};
@@ -42,6 +43,7 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
         return Err(Error::local_file(format!("{} exists already; pull into a new folder", path.display())));
     }
     save(dir, &changes, &mut Files::new(live.places.clone())?, session).await?;
+    write_git_attributes(dir)?;
     let mut base = live.base.clone().unwrap_or_default();
     base.forget_replaced(&live.ids);
     // The new folder comes from the server, so it has the content of the git commit that was last applied to the
@@ -83,7 +85,8 @@ fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
 }
 
 async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
-    let (dir, directory) = (&args.folder.dir, Directory::open(&args.folder.dir)?);
+    let dir = &args.folder.dir;
+    let directory = Directory::open_for(dir, args.folder.course.as_deref(), session).await?;
     let mut wanted = directory.wanted(args.folder.course.as_deref());
     let (slug, old_slug) = (wanted.course.about.slug.clone(), &directory.folder.course.about.slug);
     if directory.folder.is_legacy {
@@ -124,7 +127,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let is_deleted = |id: &PartId| sorted.undeleted.iter().any(|it| it.part == *id && it.side == Side::Server);
     let deleted = Parts(comparison.parts.0.iter().filter(|part| is_deleted(&part.id)).cloned().collect());
     record(dir, &target, &deleted, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
-    verify(dir, &target)?;
+    verify(dir, &target, &comparison.live)?;
 
     let value = json!({
         "course": slug, "files": changes.keys().collect::<Vec<_>>(),
@@ -195,8 +198,8 @@ async fn record(
 
 /// Rereads the folder after a pull, and warns if it differs from `target`. This can happen if git ignores a pulled
 /// file.
-fn verify(dir: &Path, target: &Parts) -> Result<()> {
-    let folder = Directory::open(dir)?.folder;
+fn verify(dir: &Path, target: &Parts, live: &Live) -> Result<()> {
+    let folder = Directory::open_with(dir, Stored::of(live))?.folder;
     let mut parts = Parts::of(&folder.course).map_err(invalid)?;
     merge::settle(&mut parts, target, &folder.relative_dates);
     let parts = parts.by_id();

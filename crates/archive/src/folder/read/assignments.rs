@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lectern_grading::points;
 use serde_json::{Value, json};
 
-use super::{Reader, Table, assignment_rank, read_file, sort_parts, store};
+use super::{Reader, Table, assignment_rank, sort_parts, store};
 use crate::course::Course;
 use crate::folder::{ASSIGNMENTS, PUBLIC_TESTS, QUIZ, RUBRIC, STARTER, TASK, TESTS, file_name, schema};
 use crate::keys::slugify;
@@ -93,7 +93,7 @@ impl Reader<'_> {
     fn files(&mut self, directory: &str) -> Result<Value> {
         let mut files = Vec::new();
         for path in self.paths_in(directory) {
-            let bytes = read_file(&mut *self.source, &path)?;
+            let bytes = self.content(&path)?;
             let file = store(&mut self.folder, &path, &path[directory.len()..], &bytes, 0);
             files.push(StoredFile { executable: self.source.is_executable(&path), ..file });
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::json;
 
-use super::{Reader, Table, read_file, sort_parts, store};
+use super::{Reader, Table, sort_parts, store};
 use crate::folder::{ANNOUNCEMENTS, MATERIALS, QUESTIONS, extension, file_name, links, pages, stem};
 use crate::keys::slugify;
 use crate::parts::{Fields, Kind, Part, PartId};
@@ -64,9 +64,8 @@ impl Reader<'_> {
     /// Reads one material. `listed` is its `[[material]]` table in `course.toml`, if it has one. Otherwise, its
     /// settings come from its front matter.
     fn material(&mut self, path: &str, listed: Option<Table>) -> Result<()> {
-        let bytes = read_file(&mut *self.source, path)?;
-        // Use the text up to the first invalid byte, because a page that isn't valid UTF-8 can still have front matter.
-        let text = if pages::is_page(path) { bytes.utf8_chunks().next().map_or("", |it| it.valid()) } else { "" };
+        let bytes = self.content(path)?;
+        let text = pages::text(path, &bytes);
         let front = pages::front_matter(text).map_err(|message| Problem::new(format!("{path}:1"), message))?;
         let (yaml, body) = (front.yaml.unwrap_or_default(), &text[front.len..]);
         if listed.is_none() && pages::yaml_value(yaml, "published") == Some("false") {

@@ -8,12 +8,21 @@ use lectern_proto::v1;
 use super::{Planner, Write};
 
 impl Planner<'_> {
+    /// Returns true for a new picture in a published course. It is uploaded last, because students can see a picture
+    /// that no text uses yet.
+    pub(super) fn waits_for_texts(&self, part: &PartId) -> bool {
+        let file_name = self.wanted.get(part).and_then(|it| it.get("file")["name"].as_str());
+        self.live.is_published && self.is_new(part) && file_name.is_some_and(lectern_markdown::is_picture)
+    }
+
     /// Returns the new positions that make the server list these modules or materials in the order of `parts`. Returns
     /// an empty map if the order is already right.
     fn new_positions(&self, parts: &[PartId]) -> BTreeMap<PartId, u32> {
         let position = |part: &PartId| self.live.numbers.get(part).copied();
         // The server sorts by position and then by age. It adds new parts at the end.
-        if parts.is_sorted_by_key(|part| (position(part).unwrap_or(u32::MAX), self.id(part))) {
+        if parts
+            .is_sorted_by_key(|part| (position(part).unwrap_or(u32::MAX), self.waits_for_texts(part), self.id(part)))
+        {
             return BTreeMap::new();
         }
         let numbered = parts.iter().zip(1_u32..);

@@ -206,6 +206,9 @@ impl Planner<'_> {
         allowances.retain(|it| self.wanted.contains_key(&PartId::new(Kind::Allowance, &it.allowance)));
         self.set_policy(Policy { allowances, ..policy });
         self.comments_and_announcements();
+        let mut steps = std::mem::take(&mut self.steps);
+        steps.sort_by_cached_key(|step| self.waits_for_texts(&step.part));
+        self.steps = steps;
         Ok(())
     }
 

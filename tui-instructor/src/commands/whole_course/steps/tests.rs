@@ -107,3 +107,12 @@ fn new_questions_are_created_in_batches() {
     let numbers: Vec<u32> = steps(&target, &live(course("", &[]))).iter().map(|step| step.first_number).collect();
     assert_eq!(numbers, [1, 2, 52]);
 }
+
+#[test]
+fn published_course_gets_pictures_after_their_texts() {
+    let target =
+        course("", &[("materials/a.png", "pixels"), ("materials/b.md", "![](a.png)"), ("questions/a.toml", QUESTION)]);
+    let steps = steps(&target, &Live { is_published: true, ..live(course("", &[])) });
+    assert_eq!(names(&steps), ["CreateMaterial", "UpdateMaterial", "CreateItems", "CreateMaterial", "UpdateMaterial"]);
+    assert!(matches!(&steps[4].write, Write::UpdateMaterial(it) if it.material == "a" && it.position == Some(1)));
+}

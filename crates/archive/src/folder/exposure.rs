@@ -1,0 +1,78 @@
+//! Warns about comments and pictures that the server can't hide or release as their author expects.
+
+use std::collections::BTreeMap;
+
+use lectern_markdown::{Format, MAX_DOCUMENT_BYTES, is_picture, picture_key, without_comments};
+
+use super::{MATERIALS, STARTER};
+use crate::course::Course;
+
+/// Returns true if students get the file at `path` with HTML comments that a preview of it wouldn't show.
+pub(super) fn hands_out_comments(path: &str, bytes: &[u8]) -> bool {
+    let is_material = path.starts_with(MATERIALS);
+    let is_starter = !is_material && path.split_inclusive('/').nth(2) == Some(STARTER);
+    let text = || String::from_utf8_lossy(bytes);
+    match Format::of(path) {
+        None => false,
+        Some(Format::Page) if is_material && bytes.len() as u64 <= MAX_DOCUMENT_BYTES => false,
+        // In starter code, a web page's comments are written for students.
+        Some(Format::Html) => is_material && text().contains("<!--"),
+        Some(_) => (is_material || is_starter) && has_comments(&text()),
+    }
+}
+
+fn has_comments(text: &str) -> bool {
+    without_comments(text).len() < text.len()
+}
+
+/// Returns the warnings for a course. `commented` lists the files that [`hands_out_comments`] found.
+pub(super) fn warnings(course: &Course, mut commented: Vec<String>) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let questions = course.items.iter().filter(|item| item.content().is_ok_and(|it| has_comments(&it.prompt)));
+    commented.extend(questions.map(|item| format!("question {}", item.key)));
+    if !commented.is_empty() {
+        warnings.push(format!("students can read the <!-- comments --> in {}", commented.join(", ")));
+    }
+    let mut pictures: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for material in course.materials.iter().filter(|it| is_picture(&it.file.name)) {
+        pictures.entry(picture_key(&material.file.name)).or_default().push(&material.slug);
+    }
+    for (name, keys) in pictures.iter().filter(|(_, keys)| keys.len() > 1) {
+        warnings.push(format!(
+            "the pictures {} share the name {name}, so they stay hidden while any text that uses it is; rename the files",
+            keys.join(", ")
+        ));
+    }
+    warnings
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::folder::{Today, read};
+
+    #[test]
+    fn names_what_the_server_cannot_hide() {
+        let course = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'UTC'\n\
+                      [[material]]\nfile = 'materials/b/tree.png'\nkey = 'solved'\n";
+        let mut files: BTreeMap<String, Vec<u8>> = [
+            ("course.toml", course),
+            ("materials/a/tree.png", "a"),
+            ("materials/b/tree.png", "b"),
+            ("materials/page.md", "<!-- 42 -->"),
+            ("materials/lab.Rmd", "<!-- 42 -->"),
+            ("assignments/a/task.md", "+++\ntitle = 'A'\npoints = 1\n+++\n<!-- 42 -->"),
+            ("assignments/a/starter/README.md", "<!-- 42 -->"),
+            ("assignments/a/starter/index.html", "<!-- your code -->"),
+            ("questions/a.toml", "[[item]]\nkey = 'why'\nkind = 'essay'\nprompt = 'Why? <!-- 42 -->'\n"),
+        ]
+        .map(|(path, text)| (path.into(), text.into()))
+        .into();
+        let warnings = read(&mut files, &Today::default()).unwrap().warnings;
+        assert!(
+            warnings[0].ends_with("in materials/lab.Rmd, assignments/a/starter/README.md, question why"),
+            "{warnings:?}"
+        );
+        assert!(warnings[1].starts_with("the pictures solved, tree share"), "{warnings:?}");
+    }
+}
