@@ -154,6 +154,7 @@ pub fn svg(buf: &Buffer, cursor: Option<Position>, scheme: &Scheme) -> String {
     let mut picture = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
          font-family=\"{FONTS}\" font-size=\"16.6\" fill=\"{text}\" xml:space=\"preserve\">\n\
+         <style>text{{white-space:pre}}</style>\n\
          <rect x=\".5\" y=\".5\" width=\"{}\" height=\"{}\" rx=\"8\" fill=\"{back}\" stroke=\"{frame}\"/>\n",
         width - 1,
         height - 1
