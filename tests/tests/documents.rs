@@ -1,4 +1,4 @@
-//! Checks the Markdown documentation for broken links and unindexed decision records.
+//! Checks the Markdown documentation for broken links and pages that no index lists.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,6 +10,13 @@ fn root() -> &'static Path {
 fn pages_in(folder: &str) -> Vec<PathBuf> {
     let files = fs::read_dir(root().join(folder)).expect("the folder is readable").flatten();
     files.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
+}
+
+fn pages_below(folder: &str) -> Vec<PathBuf> {
+    let entries = fs::read_dir(root().join(folder)).expect("the folder is readable").flatten();
+    let folders = entries.filter(|entry| entry.path().is_dir());
+    let nested = folders.flat_map(|entry| pages_below(&format!("{folder}/{}", entry.file_name().to_string_lossy())));
+    nested.chain(pages_in(folder)).collect()
 }
 
 /// Returns the anchor that GitHub gives a heading: lower case, without punctuation, with hyphens for spaces.
@@ -31,22 +38,7 @@ fn is_valid_link(page: &Path, link: &str) -> bool {
 #[test]
 fn docs_have_no_broken_links() {
     let mut broken = Vec::new();
-    for page in [
-        "",
-        "docs",
-        "docs/start",
-        "docs/students",
-        "docs/teaching",
-        "docs/operating",
-        "docs/reference",
-        "docs/project",
-        "docs/decisions",
-        "tutor",
-        "server/raft/tests",
-    ]
-    .into_iter()
-    .flat_map(pages_in)
-    {
+    for page in ["", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in).chain(pages_below("docs")) {
         let text = fs::read_to_string(&page).expect("pages are text");
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         let dead = links.filter(|link| !is_valid_link(&page, link));
@@ -69,4 +61,16 @@ fn every_decision_is_in_the_index() {
         let name = page.file_name().expect("the page has a file name").to_string_lossy();
         assert!(name == "README.md" || index.contains(&*name), "{name} has no line in docs/decisions/README.md");
     }
+}
+
+/// The book leaves out every page that its summary doesn't list.
+#[test]
+fn every_page_is_in_the_book() {
+    let docs = root().join("docs");
+    let summary = fs::read_to_string(docs.join("SUMMARY.md")).expect("the summary is readable");
+    let pages = pages_below("docs");
+    let names = pages.iter().map(|page| page.strip_prefix(&docs).expect("the page is in docs").to_string_lossy());
+    let missing: Vec<_> =
+        names.filter(|name| name != "SUMMARY.md" && !summary.contains(&format!("({name})"))).collect();
+    assert!(missing.is_empty(), "docs/SUMMARY.md lacks {missing:?}");
 }

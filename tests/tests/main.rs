@@ -23,6 +23,7 @@ mod interrupted;
 mod layout;
 mod mail;
 mod main_story;
+mod manual;
 mod membership;
 mod operations;
 mod packages;

@@ -1,0 +1,147 @@
+//! Turns the `--help` of a program and all its subcommands into Markdown.
+
+use std::fmt::Write as _;
+use std::process::Command;
+
+use lectern_tests::RunResult;
+use lectern_tests::program::bin;
+
+/// clap indents the name of an option by at most this much, and its description by more.
+const NAME_INDENT: usize = 6;
+
+/// A subcommand, argument or option.
+#[derive(PartialEq)]
+struct Entry {
+    name: String,
+    meaning: String,
+}
+
+/// The parts of one help text.
+#[derive(Default)]
+pub(super) struct Help {
+    about: String,
+    usage: String,
+    commands: Vec<Entry>,
+    options: Vec<Entry>,
+    /// The free text after the options.
+    pub(super) notes: String,
+}
+
+impl Help {
+    pub(super) fn of(program: &str, path: &[&str]) -> Self {
+        let mut command = Command::new(bin(program));
+        command.args(path).arg("--help").env_clear().env("COLUMNS", "100");
+        let output = command.output().expect("the program starts");
+        Self::parse(&RunResult::new(format!("{program} {} --help", path.join(" ")), output).ok().stdout)
+    }
+
+    fn parse(text: &str) -> Self {
+        let (about, rest) = text.split_once("Usage: ").expect("help has a usage line");
+        let (usage, rest) = rest.split_once("\n\n").expect("help has options");
+        let usage = usage.lines().map(str::trim).collect::<Vec<_>>().join("\n");
+        let mut help = Self { about: about.trim().to_owned(), usage, ..Self::default() };
+        let is_heading = |line: &str| {
+            ["commands:", "arguments:", "options:"].iter().any(|ending| line.to_lowercase().ends_with(ending))
+        };
+        let mut lines = rest.lines().map(str::trim_end).peekable();
+        while let Some(heading) = lines.next_if(|line| is_heading(line)) {
+            let entries = if heading == "Commands:" { &mut help.commands } else { &mut help.options };
+            while let Some(line) = lines.next_if(|line| line.is_empty() || line.starts_with(' ')) {
+                add_line(entries, line);
+            }
+        }
+        help.notes = lines.collect::<Vec<_>>().join("\n");
+        help.commands.retain(|command| command.name != "help");
+        help.options.retain(|option| !matches!(option.name.as_str(), "-h, --help" | "-V, --version"));
+        help
+    }
+}
+
+fn add_line(entries: &mut Vec<Entry>, line: &str) {
+    let text = line.trim_start();
+    if !text.is_empty() && line.len() - text.len() <= NAME_INDENT {
+        let (name, meaning) = text.split_once("  ").unwrap_or((text, ""));
+        entries.push(Entry { name: name.to_owned(), meaning: escape(meaning) });
+    } else if let Some(entry) = entries.last_mut().filter(|_| !text.is_empty()) {
+        if !entry.meaning.is_empty() {
+            entry.meaning += if text.starts_with("- ") || text == "Possible values:" { "<br>" } else { " " };
+        }
+        // A code span can continue from the previous line.
+        let in_code = entry.meaning.matches('`').count() % 2 == 1;
+        entry.meaning += &escape_from(text, in_code);
+    }
+}
+
+/// Puts text on one line, and escapes what Markdown would interpret outside code spans.
+pub(super) fn escape(text: &str) -> String {
+    escape_from(text, false)
+}
+
+fn escape_from(text: &str, mut in_code: bool) -> String {
+    let mut escaped = String::new();
+    for letter in text.split_whitespace().collect::<Vec<_>>().join(" ").chars() {
+        in_code ^= letter == '`';
+        if !in_code && matches!(letter, '<' | '*' | '$' | '\\') {
+            escaped.push('\\');
+        }
+        escaped.push(letter);
+    }
+    escaped
+}
+
+/// Returns a Markdown table, or nothing if there are no rows.
+pub(super) fn table<const N: usize>(header: [&str; N], rows: impl Iterator<Item = [String; N]>) -> String {
+    let rows: Vec<String> = rows.map(|row| row.map(|cell| cell.replace('|', "\\|")).join(" | ")).collect();
+    if rows.is_empty() {
+        return String::new();
+    }
+    format!("\n| {} |\n|{}\n| {} |\n", header.join(" | "), "---|".repeat(N), rows.join(" |\n| "))
+}
+
+pub(super) fn code_block(text: &str) -> String {
+    format!("\n```text\n{text}\n```\n")
+}
+
+/// Returns the reference of all commands of `program`. Links to the page of settings instead of repeating `settings`.
+pub(super) fn commands(program: &str, settings: &[String]) -> String {
+    let root = Help::of(program, &[]);
+    let mut page = Page { program, root: &root, settings, text: String::new() };
+    page.add(&[], &root);
+    page.text
+}
+
+struct Page<'a> {
+    program: &'a str,
+    root: &'a Help,
+    settings: &'a [String],
+    text: String,
+}
+
+impl Page<'_> {
+    fn add(&mut self, path: &[&str], help: &Help) {
+        for paragraph in help.about.split("\n\n") {
+            let is_laid_out = paragraph.lines().any(|line| line.starts_with(' '));
+            self.text += &if is_laid_out { code_block(paragraph) } else { format!("\n{}\n", escape(paragraph)) };
+        }
+        self.text += &code_block(&help.usage);
+        let links = help.commands.iter().map(|Entry { name, meaning }| {
+            let anchor = [path, &[name.as_str()]].concat().join("-");
+            [format!("[`{name}`](#{anchor})"), meaning.clone()]
+        });
+        self.text += &table(["command", "purpose"], links);
+        // Global options are listed once, at the top.
+        let options = help.options.iter().filter(|option| path.is_empty() || !self.root.options.contains(option));
+        let rows = options.map(|option| [format!("`{}`", option.name), option.meaning.replace(" [default: \"\"]", "")]);
+        self.text += &table(["argument", "meaning"], rows);
+        if self.settings.contains(&help.notes) {
+            self.text += "\n[Settings](../settings.md) lists the keys of the configuration file.\n";
+        } else if !help.notes.is_empty() {
+            self.text += &code_block(&help.notes);
+        }
+        for command in &help.commands {
+            let path = [path, &[command.name.as_str()]].concat();
+            let _ = writeln!(self.text, "\n#{} {}", "#".repeat(path.len()), path.join(" "));
+            self.add(&path, &Help::of(self.program, &path));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! Follows the tutorials in `docs/start` on a demo, as a reader would.
+
+use std::fs;
+use std::net::{SocketAddr, TcpListener};
+use std::os::unix::fs::PermissionsExt as _;
+use std::process::{Command, Stdio};
+
+use lectern_tests::program::{bin, bin_dir, script};
+use lectern_tests::wait::{self, TIMEOUT};
+use lectern_tests::{RunResult, skip};
+use tempfile::TempDir;
+
+use super::transcript::{Example, Step, steps};
+use super::{read, repository};
+
+/// Runs the command in `$1` with the variables, functions, aliases and folder that the previous command left.
+const SHELL: &str = r#"
+exec 2>&1
+shopt -s expand_aliases
+. ~/.session
+eval "$1" || exit
+{ export -p; declare -f; alias; printf 'cd %q\n' "$PWD"; } > ~/.session
+"#;
+
+/// A reader's shell. Its home folder stands in for the checkout, so a developer's own demo is left alone.
+struct Reader {
+    home: TempDir,
+    /// An address that hangs up on every call. It keeps the demo away from a developer's own Ollama.
+    ollama: SocketAddr,
+}
+
+impl Reader {
+    fn new() -> Self {
+        let home = tempfile::tempdir().expect("a temporary folder");
+        fs::write(home.path().join(".session"), "cd\n").expect("the home is writable");
+        fs::create_dir(home.path().join("scripts")).expect("the home is writable");
+        for (name, options) in [("demo", "--dir ~/data/run/demo"), ("cluster", "")] {
+            let path = home.path().join("scripts").join(name);
+            let wrapper = format!("#!/bin/sh\nexec \"$SCRIPTS/{name}\" \"$@\" {options}\n");
+            fs::write(&path, wrapper).expect("the home is writable");
+            fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("the script exists");
+        }
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+        let ollama = listener.local_addr().expect("the listener has an address");
+        std::thread::spawn(move || listener.incoming().for_each(drop));
+        Self { home, ollama }
+    }
+
+    fn run(&self, line: &str, arguments: &[&str]) -> RunResult {
+        let programs = bin_dir();
+        let mut bash = Command::new("bash");
+        bash.args(["-c", SHELL, "bash", line])
+            .args(arguments)
+            .env_clear()
+            .env("HOME", self.home.path())
+            .env("PATH", format!("{}:{}", programs.display(), std::env::var("PATH").unwrap_or_default()))
+            .env("OLLAMA_HOST", self.ollama.to_string())
+            .env("SCRIPTS", repository("scripts"))
+            .envs(script("demo").get_envs().filter_map(|(name, value)| Some((name, value?))))
+            .envs([("TZ", "Europe/Berlin"), ("LANG", "C.UTF-8")])
+            .stdin(Stdio::null());
+        RunResult::new(line.to_owned(), bash.output().expect("bash starts"))
+    }
+
+    /// Runs the example, and describes how the result differs from the page.
+    fn difference(&self, example: &Example) -> Option<String> {
+        let RunResult { code, stdout, command, .. } = self.run(&example.command, &[]);
+        (code != 0 || !example.matches(&stdout))
+            .then(|| format!("$ {command}\n--- the page:\n{}\n--- exit code {code}:\n{stdout}", example.output))
+    }
+}
+
+impl Drop for Reader {
+    fn drop(&mut self) {
+        self.run("~/scripts/demo --stop", &[]);
+    }
+}
+
+#[test]
+#[ignore = "needs bubblewrap and Python"]
+fn tutorials_show_real_output() {
+    if !Command::new(bin("lectern-runner")).arg("check").output().expect("the runner starts").status.success() {
+        return skip("this machine has no sandbox");
+    }
+    let reader = Reader::new();
+    let mut differences = 0;
+    for page in ["demo", "tour", "first-course", "first-tests", "break-the-cluster"] {
+        let steps = steps(&read(&format!("docs/start/{page}.md")));
+        assert!(!steps.is_empty(), "{page}.md has no commands");
+        for step in steps {
+            match step {
+                Step::Save { path, content } => drop(reader.run(r#"printf %s "$2" > "$3""#, &[&content, &path]).ok()),
+                Step::Run(example) if example.is_repeated => {
+                    wait::until_ok(page, TIMEOUT, || reader.difference(&example).map_or(Ok(()), Err));
+                }
+                Step::Run(example) => {
+                    if let Some(difference) = reader.difference(&example) {
+                        eprintln!("docs/start/{page}.md: {difference}");
+                        differences += 1;
+                    }
+                }
+            }
+        }
+    }
+    assert_eq!(differences, 0, "the commands above differ from the tutorials");
+}
