@@ -129,7 +129,7 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
         return demo::failover(&cluster);
     }
     if args.start_tutor {
-        return Demo::new(&cluster)?.start_tutor();
+        return Demo::new(&cluster)?.start_tutor().map(output::say);
     }
     // Two starts at once would give the same accounts different passwords.
     let lock = files::lock(&cluster.dir, "demo", &installation.name_of("demo"))?;

@@ -55,7 +55,7 @@ impl<'a> Demo<'a> {
             say("Loading the sample course …");
         }
         together(&[
-            &|| if finish_build { demo.finish_build() } else { demo.start_tutor() },
+            &|| if finish_build { demo.finish_build() } else { demo.start_tutor().map(say) },
             &|| demo.start_runner(),
             &|| demo.load_course(&sample).map(|()| term::play(&demo, &sample)),
         ])?;
@@ -134,6 +134,7 @@ Try:
 If you also use another server, keep its sign-in: give the demo a profile before you sign in.
   lectern-student --profile demo connect {first}
 
+To chat with the tutor, press ctrl-g in the student program.
 To see the instructor's side: {instructor}
 To kill the leader while you watch (press C): {failover}
 To stop the demo: {stop}",

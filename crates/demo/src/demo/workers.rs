@@ -46,7 +46,8 @@ impl Demo<'_> {
         Ok(())
     }
 
-    pub fn start_tutor(&self) -> Result {
+    /// Starts the tutor. Returns a line that names its model, or says how to get one.
+    pub fn start_tutor(&self) -> Result<String> {
         #[derive(Deserialize)]
         struct Created {
             token: String,
@@ -73,7 +74,10 @@ impl Demo<'_> {
             require_test = false
         };
         files::write(&config, &settings.to_string())?;
-        tutor.start(self.cluster.installation.command(tutor.program)?.args(["run", "--config"]).arg(config))
+        let command = || self.cluster.installation.command(tutor.program);
+        tutor.start(command()?.args(["run", "--config"]).arg(&config))?;
+        let model = command()?.args(["model", "--config"]).arg(&config).run();
+        Ok(model.unwrap_or_else(|error| format!("note: the tutor can't run: {error}")))
     }
 
     /// Starts a runner if this machine can run students' programs. Otherwise says what is missing.

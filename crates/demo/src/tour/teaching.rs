@@ -13,7 +13,7 @@ use crate::wait::block_on;
 
 const QUESTIONS_FILE: &str = "questions/practice.toml";
 const TOPIC: &str = "loops";
-const ROUNDS: usize = 6;
+const ROUNDS: usize = 8;
 
 impl Tour<'_> {
     pub(super) fn grading(&self) -> Result {
@@ -34,11 +34,17 @@ impl Tour<'_> {
         chapter(
             "7. Practice adapts",
             "Two students practise loops. One gets every question wrong, and the other gets every question right. \
-             Lectern estimates what each has mastered, and picks the next question's difficulty from 1 to 5.",
+             Lectern estimates what each has mastered, and picks the next question's difficulty from 1 to 5. \
+             The tutor then answers the same question differently. Without a model, it quotes the course.",
         )?;
         let bank: Bank = toml::from_str(sample::text(QUESTIONS_FILE)).at(QUESTIONS_FILE)?;
         for (classmate, is_strong) in sample::classmates().iter().zip([false, true]) {
-            practise(&self.demo.classmate(&classmate.username), &bank, is_strong)?;
+            let student = self.demo.classmate(&classmate.username);
+            if is_strong {
+                print("");
+            }
+            practise(&student, &bank, is_strong)?;
+            self.show_command(&student, &["ask", COURSE, "What is a fence-post error in a loop?", "--tutor"])?;
         }
         Ok(())
     }
