@@ -19,6 +19,8 @@
 //! - [`sandbox`] runs a program in isolation from the rest of the machine, and stops it if it exceeds its [`Limits`].
 //! - An [`Outcome`] holds the scores, or the reason why the checker itself failed.
 
+#![cfg(target_os = "linux")]
+
 mod bundle;
 mod capture;
 mod cgroup;

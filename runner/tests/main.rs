@@ -1,5 +1,7 @@
 //! Integration tests of the runner, with real sandboxes.
 
+#![cfg(target_os = "linux")]
+
 mod common;
 mod contracts;
 mod images;

@@ -1,5 +1,7 @@
 //! End-to-end tests, which run the real programs against real clusters.
 
+#![cfg(target_os = "linux")]
+
 mod backup;
 mod calendar;
 mod checks;

@@ -13,7 +13,7 @@ use std::time::SystemTime;
 use lectern_proto::contract::HEADER;
 use lectern_proto::{V1_DESCRIPTORS, v1};
 use lectern_rpc::v1::grading_service_client::GradingServiceClient;
-use lectern_tests::program::{bin, bin_dir};
+use lectern_tests::program::bin;
 use lectern_tests::wait::{self, TIMEOUT};
 use lectern_tests::{Class, RunResult};
 use prost::Message as _;
@@ -193,10 +193,9 @@ impl ReleasedCluster {
     fn script(&self, command: &str) -> RunResult {
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_millis();
         let back = i128::try_from(self.release.stored_at_ms).expect("small") - i128::try_from(now).expect("small");
-        let mut script = Command::new(repository("scripts/cluster"));
-        script.arg(command).arg("--dir").arg(self.dir.path()).stdin(Stdio::null());
-        script.env("CARGO_TARGET_DIR", bin_dir().parent().expect("target/release is below target"));
-        script.env("LECTERN_SKIP_BUILD", "1").env("LECTERN_FAULT_CLOCK_OFFSET_MS", back.to_string());
+        let mut script = lectern_tests::program::script("cluster");
+        script.arg(command).arg("--dir").arg(self.dir.path());
+        script.env("LECTERN_FAULT_CLOCK_OFFSET_MS", back.to_string());
         RunResult::new(format!("scripts/cluster {command}"), script.output().expect("the script starts"))
     }
 

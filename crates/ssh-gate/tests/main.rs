@@ -1,5 +1,7 @@
 //! `cargo test` builds a package's programs only if it has an integration test. The end-to-end tests need them.
 
+#![cfg(target_os = "linux")]
+
 #[test]
 fn program_prints_its_version() {
     let output =

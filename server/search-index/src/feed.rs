@@ -52,8 +52,13 @@ pub async fn run_feed(search_index: Arc<SearchIndex>, state: impl State, options
         let error = match run_blocking(move || open(&directory, rebuild)).await {
             Ok(catalogue) => {
                 let catalogue = search_index.publish(catalogue);
-                let feeder =
-                    Feeder { search_index: &search_index, state: &state, options: &options, catalogue: &catalogue, started: Instant::now() };
+                let feeder = Feeder {
+                    search_index: &search_index,
+                    state: &state,
+                    options: &options,
+                    catalogue: &catalogue,
+                    started: Instant::now(),
+                };
                 let result = tokio::select! {
                     result = feeder.feed() => result,
                     corruption = search_index.wait_for_corruption(&catalogue) => Err(corruption),

@@ -94,6 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg_attr(not(target_os = "linux"), ignore = "needs /proc")]
     fn socket_works_with_long_directory_path() {
         let temp = tempfile::tempdir().unwrap();
         for directory in [temp.path().to_path_buf(), temp.path().join("long".repeat(30)).join("long".repeat(30))] {

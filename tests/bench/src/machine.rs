@@ -162,6 +162,7 @@ mod tests {
 
     /// A process that doesn't exist reports zero usage.
     #[test]
+    #[cfg_attr(not(target_os = "linux"), ignore = "needs /proc")]
     fn reads_process_resource_usage() {
         let this = std::process::id();
         assert!(resident_bytes(this) > 100_000);

@@ -6,6 +6,8 @@
 //! `scripts/fuzz` runs the targets under libFuzzer, using the binaries in `libfuzzer/`. `tests/seeds.rs` runs them as
 //! ordinary tests, on the files in `seeds/` and on random mutations of those files.
 
+#![cfg(target_os = "linux")]
+
 mod checkers;
 mod commands;
 mod credentials;

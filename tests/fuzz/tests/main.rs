@@ -1,4 +1,6 @@
 //! Integration tests of this crate.
 
+#![cfg(target_os = "linux")]
+
 mod mutation;
 mod seeds;

@@ -1,8 +1,4 @@
-//! lectern-check: a wrapper that checkers use to start a student's program. The wrapper limits which files the
-//! program can open. It doesn't make tests protected, because the checker shares those files.
-//!
-//! The student's program can read system folders and the submission, and can write to `/tmp`. The kernel enforces this
-//! with Landlock, for the program and all its child processes.
+//! Restricts this process with Landlock, and replaces it with the student's program.
 
 use std::io::Write as _;
 use std::os::unix::process::CommandExt as _;
@@ -39,7 +35,7 @@ const READABLE: [&str; 12] = [
 /// Folders that the student's program may write to.
 const WRITABLE: [&str; 2] = ["/tmp", "/dev"];
 
-fn main() -> ExitCode {
+pub fn main() -> ExitCode {
     let mut arguments = std::env::args_os().skip(1);
     let (command, program) = (arguments.next(), arguments.next());
     if command.as_ref().is_some_and(|arg| arg == "--help") {

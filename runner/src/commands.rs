@@ -1,0 +1,224 @@
+//! Runs the subcommands.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use clap::CommandFactory as _;
+use lectern_cli::{Error, Result, input, output};
+use lectern_client::ClusterAddress;
+use lectern_runner::{
+    Bundle, Environment, Finding, ImageRef, LimitReached, Machine, Outcome, Runner, System, Visibility, Work,
+    check_requirements, describe_difference,
+};
+use serde_json::json;
+
+use crate::cli::{Cli, Command, ConfigArg, TryArgs, VerifyArgs};
+use crate::{display, images, serve, verify};
+
+pub fn main() -> ExitCode {
+    let cli: Cli = match lectern_cli::parse() {
+        Ok(cli) => cli,
+        Err(code) => return code,
+    };
+    let result = state_path(&cli).and_then(|state| match &cli.command {
+        Command::Try(args) => try_bundle(&cli, args, &state),
+        Command::Verify(args) => verify_bundle(&cli, args, &state),
+        Command::Check => Ok(check_machine(&cli, &state)),
+        Command::Image(command) => images::run(command, &state, cli.json).map(|()| ExitCode::SUCCESS),
+        Command::Join { token, install } => {
+            let check = || require_sandbox(&state, &cli.system());
+            serve::join(token, install, cli.json, &check).map(|()| ExitCode::SUCCESS)
+        }
+        Command::Connect { address, username, config } => connect(&cli, address, username, config),
+        Command::Serve { jobs, config } => serve(&cli, *jobs, config, &state),
+        Command::Manual(manual) => {
+            output::bytes(&manual.run(Cli::command(), &[]).map_err(|error| Error::io("the manual", error))?);
+            Ok(ExitCode::SUCCESS)
+        }
+    });
+    result.unwrap_or_else(|error| output::fail(&error, cli.json))
+}
+
+/// Returns the path of the state folder, which holds environments and downloads.
+fn state_path(cli: &Cli) -> Result<PathBuf> {
+    match &cli.state {
+        Some(folder) => Ok(folder.clone()),
+        None if rustix::process::getuid().is_root() => Ok("/var/lib/lectern-runner".into()),
+        None => Ok(lectern_client::Dirs::from_env()?.state.join("runner")),
+    }
+}
+
+fn require_folder(path: &Path) -> Result<()> {
+    if path.is_dir() { Ok(()) } else { Err(Error::local_file(format!("{} is not a folder", path.display()))) }
+}
+
+/// Loads a bundle and opens its environment. Asks for approval first if `setup.sh` needs to run. The tests
+/// themselves only get network access with `allow_setup`, and only on `samples`.
+fn prepare(
+    cli: &Cli,
+    tests: &Path,
+    image: Option<&str>,
+    samples: &[PathBuf],
+    allow_setup: bool,
+    state: &Path,
+) -> Result<(Runner, Bundle, Environment)> {
+    let runner = Runner::new(Machine::find()?, state, cli.system())?;
+    let bundle = Bundle::read(tests, runner.state())?;
+    for note in bundle.contract.notes().iter().filter(|_| !cli.json) {
+        output::note(&format!("note: {note}"));
+    }
+    let system = runner.system_for(&bundle, image.map(ImageRef::from_argument).transpose()?.as_ref())?;
+    let environment = if allow_setup || runner.is_prepared(&bundle, &system, samples)? {
+        runner.prepare(&bundle, &system, samples)?
+    } else {
+        if let Some(setup) = runner.pending_setup(&bundle, &system) {
+            approve(setup, cli.json)?;
+        }
+        runner.environment(&bundle, &system)?
+    };
+    Ok((runner, bundle, environment))
+}
+
+fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode> {
+    let samples: Vec<PathBuf> = std::iter::once(&args.solution).chain(&args.starter).cloned().collect();
+    samples.iter().try_for_each(|folder| require_folder(folder))?;
+    let (runner, bundle, environment) =
+        prepare(cli, &args.bundle, args.image.as_deref(), &samples, args.allow_setup, state)?;
+    let check = |folder: &PathBuf| runner.check(&bundle, &environment, &Work::of(folder), &args.limits.limits());
+    let first = check(&args.solution)?;
+    if let (Some(path), Outcome::Checked(report)) = (&args.max_score_file, &first) {
+        // Some checkers report only a score.
+        let max_score = if report.max_score > 0 { report.max_score } else { report.score.max(0) };
+        fs::write(path, lectern_grading::points::format(max_score)).map_err(|error| Error::io(path, error))?;
+    }
+    let mut steps = vec![verify::check_solution(&first), verify::check_agreement(&first, &check(&args.solution)?)];
+    steps.extend(args.expect_test.iter().map(|name| verify::check_test_exists(&first, name)));
+    steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::check_starter));
+    Ok(if verify::show(&steps, cli.json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
+    args.prepare_with.iter().chain([&args.submission]).try_for_each(|folder| require_folder(folder))?;
+    let read = |path: &PathBuf| fs::read(path).map_err(|error| Error::io(path, error));
+    let metadata = args.metadata.as_ref().map(read).transpose()?;
+    let (runner, bundle, environment) =
+        prepare(cli, &args.bundle, args.image.as_deref(), &args.prepare_with, args.allow_setup, state)?;
+    let work = Work { metadata: metadata.as_deref(), ..Work::of(&args.submission) };
+    let check = || runner.check(&bundle, &environment, &work, &args.limits.limits());
+    let outcome = check()?;
+    let disagreement = if args.twice { describe_difference(&outcome, &check()?) } else { None };
+    if args.as_student {
+        let check = display::to_student(&outcome, bundle.protection.is_enforced());
+        output::show(cli.json, json!({ "check": lectern_cli::check::to_json(&check) }), || {
+            display::format_check(&check, false)
+        });
+    } else if cli.json {
+        output::show(true, run_info(&bundle, &outcome, disagreement.as_deref()), String::new);
+        output::unversioned_json(&outcome.to_json());
+    } else {
+        output::show(false, json!({}), || display::format_check(&display::to_staff(&outcome), true));
+        output::note(&bundle.protection.describe());
+    }
+    if let Some(disagreement) = disagreement {
+        return Err(Error::local_file(format!("two runs with the same files disagree: {disagreement}")));
+    }
+    Ok(if matches!(outcome, Outcome::Checked(_)) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+fn config(config: &ConfigArg) -> Result<PathBuf> {
+    config.config.clone().map_or_else(serve::default_path, Ok)
+}
+
+fn connect(cli: &Cli, address: &ClusterAddress, username: &str, path: &ConfigArg) -> Result<ExitCode> {
+    let runtime = tokio::runtime::Runtime::new().map_err(|error| Error::io("the program's threads", error))?;
+    runtime.block_on(serve::connect(address, username, &config(path)?, cli.json))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Checks submissions from a cluster. Fails on startup if this machine can't run sandboxes.
+fn serve(cli: &Cli, jobs: Option<u16>, path: &ConfigArg, state: &Path) -> Result<ExitCode> {
+    serve::run(&config(path)?, jobs.map(usize::from), |config| {
+        let system = cli.system.clone().or_else(|| config.system.clone()).map_or(System::Host, System::Folder);
+        require_sandbox(state, &system)?;
+        Runner::new(Machine::find()?, state, system)
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Fails if this machine can't run sandboxes.
+fn require_sandbox(state: &Path, system: &System) -> Result<()> {
+    match check_requirements(state, system).into_iter().find(|finding| finding.is_required && !finding.is_met) {
+        Some(unmet) => Err(Error::local_file(format!("{}: {}. {}", unmet.name, unmet.description, unmet.advice))),
+        None => Ok(()),
+    }
+}
+
+/// Shows `setup.sh` and asks the user to approve it.
+fn approve(setup: &str, as_json: bool) -> Result<()> {
+    let question =
+        "This bundle has a setup.sh. It runs once, in a sandbox with network, and its result is kept for later runs.";
+    if as_json || !input::should_prompt(false) {
+        return Err(Error::usage(
+            "the bundle has a setup.sh, which runs with network access; read it, then approve it with --allow-setup",
+        ));
+    }
+    output::note(&format!("{question}\n\n{}\n", setup.trim()));
+    if input::confirm("Run this setup.sh?")? {
+        Ok(())
+    } else {
+        Err(Error::usage("setup.sh was not approved, so nothing was run"))
+    }
+}
+
+/// Builds the JSON line printed before the outcome. It describes the bundle and the run as a whole.
+fn run_info(bundle: &Bundle, outcome: &Outcome, disagreement: Option<&str>) -> serde_json::Value {
+    let mut info = json!({
+        "contract": bundle.contract.name(),
+        "bundle": bundle.digest,
+        "protected": bundle.protection.is_enforced(),
+        "notes": bundle.contract.notes(),
+    });
+    if let Outcome::Checked(report) = outcome {
+        info["limit"] = report.limit_reached.map(LimitReached::name).into();
+        info["output"] = report.output.clone().into();
+        info["log"] = report.log.clone().into();
+        info["log_visibility"] = report.log_visibility.map_or("hidden", Visibility::name).into();
+        info["leaderboard"] = report.leaderboard.clone().into();
+    }
+    if let Some(disagreement) = disagreement {
+        info["disagreement"] = disagreement.into();
+    }
+    info
+}
+
+fn check_machine(cli: &Cli, state: &Path) -> ExitCode {
+    let findings = check_requirements(state, &cli.system());
+    let is_ready = findings.iter().all(|finding| finding.is_met || !finding.is_required);
+    let row = |finding: &Finding| {
+        json!({
+            "name": finding.name,
+            "there": finding.is_met,
+            "needed": finding.is_required,
+            "found": finding.description,
+            "advice": finding.advice,
+        })
+    };
+    let text = || {
+        let line = |finding: &Finding| {
+            let sign = if finding.is_met {
+                '✓'
+            } else if finding.is_required {
+                '✗'
+            } else {
+                '-'
+            };
+            let advice = if finding.advice.is_empty() { String::new() } else { format!("\n    {}", finding.advice) };
+            format!("{sign} {}: {}{advice}", finding.name, finding.description)
+        };
+        let end = if is_ready { "Students' programs can run here." } else { "Students' programs cannot run here." };
+        findings.iter().map(line).chain([end.to_owned()]).collect::<Vec<_>>().join("\n")
+    };
+    output::show(cli.json, json!({"ready": is_ready, "findings": findings.iter().map(row).collect::<Vec<_>>()}), text);
+    if is_ready { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
