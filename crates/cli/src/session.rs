@@ -290,10 +290,10 @@ impl Session {
     pub async fn connect(&self, address: &ClusterAddress) -> Result<Connected> {
         let known = self.identity.trust_for(address);
         address.check_secure_transport(&known.trust)?;
-        let mut options = ClientOptions::new([address.endpoint()]);
+        let mut options = ClientOptions::new(address.endpoints());
         options.trust = known.trust.clone();
         options.certificate.clone_from(&self.identity.certificate);
-        if let Some(timeout) = self.timeout {
+        if let Some(timeout) = self.timeout.filter(|_| address.others.is_empty()) {
             // There is no other node to try, so one slow attempt may use all the time.
             options.connect_timeout = options.connect_timeout.max(timeout);
             options.attempt_timeout = options.attempt_timeout.max(timeout);

@@ -1,4 +1,4 @@
-//! Parses node addresses (`HOST:PORT`) and cluster addresses (`lectern://HOST[:PORT][#sha256:FINGERPRINT]`).
+//! Parses node addresses (`HOST:PORT`) and cluster addresses (`lectern://HOST[:PORT][,…][#sha256:FINGERPRINT]`).
 //!
 //! The client uses TLS if it has the cluster's fingerprint or a CA file. Without TLS, the client only connects to
 //! loopback addresses, so that tokens never cross a network in clear text.
@@ -27,6 +27,8 @@ pub struct ClusterAddress {
     pub host: String,
     /// The port for clients.
     pub port: u16,
+    /// More nodes, as `HOST:PORT`. They are tried if the first one is down.
+    pub others: Vec<String>,
     /// The fingerprint of the cluster's certificate authority.
     pub fingerprint: Option<Fingerprint>,
 }
@@ -35,6 +37,11 @@ impl ClusterAddress {
     /// Returns `HOST:PORT`.
     pub fn endpoint(&self) -> String {
         join_host_port(&self.host, self.port)
+    }
+
+    /// Returns `HOST:PORT` for each node.
+    pub fn endpoints(&self) -> Vec<String> {
+        std::iter::once(self.endpoint()).chain(self.others.iter().cloned()).collect()
     }
 
     /// Returns an error if connecting to this address would send a token over the network in clear text.
@@ -59,15 +66,17 @@ impl FromStr for ClusterAddress {
             Some((host_port, fragment)) => (host_port, Some(parse_fingerprint(text, fragment)?)),
             None => (bare, None),
         };
-        let (host, port) = split_host_port(host_port.trim_end_matches('/'))
-            .ok_or_else(|| ClientError::usage(format!("{text:?} is not an address: write lectern://HOST:PORT")))?;
-        Ok(Self { host, port, fingerprint })
+        let invalid = || ClientError::usage(format!("{text:?} is not an address: write lectern://HOST:PORT"));
+        let mut nodes = host_port.trim_end_matches('/').split(',').map(split_host_port);
+        let (host, port) = nodes.next().flatten().ok_or_else(invalid)?;
+        let others: Option<_> = nodes.map(|node| node.map(|(host, port)| join_host_port(&host, port))).collect();
+        Ok(Self { host, port, others: others.ok_or_else(invalid)?, fingerprint })
     }
 }
 
 impl fmt::Display for ClusterAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "lectern://{}", self.endpoint())?;
+        write!(f, "lectern://{}", self.endpoints().join(","))?;
         self.fingerprint.as_ref().map_or(Ok(()), |fingerprint| write!(f, "#{fingerprint}"))
     }
 }
@@ -190,5 +199,13 @@ mod tests {
         assert_eq!(resolve_trust(&["h:2".into()], &known).unwrap(), known);
         let other = format!("h:3#sha256:{}", "0".repeat(64));
         assert_eq!(resolve_trust(&[pinned, other], &Trust::Loopback).unwrap_err().exit_code(), 2);
+    }
+
+    #[test]
+    fn address_can_name_several_nodes() {
+        let address: ClusterAddress = "lectern://a,b:443,[::1]".parse().unwrap();
+        assert_eq!(address.to_string(), "lectern://a:7600,b:443,[::1]:7600");
+        assert!("a,,b".parse::<ClusterAddress>().is_err());
+        assert!(crate::Client::connect(crate::ClientOptions::new(["localhost,b"])).is_err(), "b needs TLS");
     }
 }

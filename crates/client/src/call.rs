@@ -156,6 +156,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
     };
     loop {
         let node = client.nodes().pick(raw.kind != Kind::Read, &state.avoid);
+        client.nodes().resolve(&node, state.deadline.saturating_duration_since(Instant::now())).await;
         let time_limit = next_attempt_timeout(client, raw, &state);
         let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit).await {
             Ok(response) => return Ok(response),
@@ -203,7 +204,12 @@ fn next_attempt_timeout(client: &Client, raw: &RawRequest, state: &RetryState) -
 /// Returns the factor by which to multiply the configured timeout for this attempt.
 fn timeout_factor(path: &str, attempt: u32) -> u32 {
     // Drawing a PDF page can take seconds. An early retry would only make another node start the same work.
-    let extra_doublings = if path == crate::v1::RenderPageRequest::PATH { 3 } else { 0 };
+    // A chunk shares its link with the other chunks in flight, and an early retry would send them all again.
+    let extra_doublings = match path {
+        crate::v1::RenderPageRequest::PATH => 3,
+        crate::v1::PutChunkRequest::PATH => 2,
+        _ => 0,
+    };
     2u32.pow((attempt + extra_doublings).min(4))
 }
 

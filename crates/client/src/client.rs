@@ -238,6 +238,7 @@ impl Client {
     }
 
     async fn status_within(&self, node: &Arc<Node>, timeout: Duration) -> Result<v1::GetStatusResponse, ClientError> {
+        self.nodes().resolve(node, self.options().call_deadline).await;
         let fetch = async {
             let explain = |error: &(dyn std::error::Error + 'static)| {
                 (call::connect_failure_reason(error), call::root_cause(error))

@@ -42,11 +42,13 @@ pub async fn download(
     let mut part = PartialFile::open(destination, file_id).await?;
     let mut backoff = Backoff::new(client.options().max_backoff);
     let mut avoid = Vec::new();
+    let mut node_failures = 0;
     let mut slow_link_client: Option<Client> = None;
     let file = loop {
         client.discover();
         let caller = slow_link_client.as_ref().unwrap_or(client);
         let node = caller.nodes().pick(false, &avoid);
+        caller.nodes().resolve(&node, caller.options().call_deadline).await;
         let (before, started) = (part.bytes, Instant::now());
         let interruption = match part.fetch(caller, &node, file_id, progress).await {
             Ok(file) => {
@@ -57,7 +59,11 @@ pub async fn download(
             Err(Interruption::Local(error)) => return Err(error),
             Err(Interruption::Remote(status)) => status,
         };
-        if classify_failure(&interruption) == FailureKind::Final {
+        let kind = classify_failure(&interruption);
+        // A file that is damaged on every node stays damaged, so don't wait for the transfer's timeout.
+        let has_node_failed = kind == FailureKind::NodeFailed && server_reason(&interruption).is_some();
+        node_failures = if has_node_failed && part.bytes == before { node_failures + 1 } else { 0 };
+        if kind == FailureKind::Final || node_failures > 2 * caller.addresses().len() {
             return Err(final_error(&interruption));
         }
         client.update_link(|link| link.retrying(std::time::Instant::now(), interruption.message()));

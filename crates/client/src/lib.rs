@@ -51,6 +51,7 @@ mod profile;
 pub mod receipt;
 mod retry;
 mod save;
+mod saved_members;
 mod secret;
 mod status_probe;
 mod submit;
@@ -79,7 +80,7 @@ pub use profile::{ClusterIds, ClusterTrust, DEFAULT_PROFILE, Identity, Overrides
 pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};
 pub use save::{Destination, Saved, save};
 pub use secret::Secret;
-pub use status_probe::{StatusProbe, StatusSample};
+pub use status_probe::{StatusProbe, StatusSample, is_replicating};
 pub use submit::{NewPush, NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
 pub use tonic::Code;
 pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations, model_disclaimer};

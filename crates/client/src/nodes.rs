@@ -11,10 +11,12 @@ use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
 use crate::address::{normalise_endpoint, resolve_trust};
-use crate::{ClientError, ClientOptions};
+use crate::{ClientError, ClientOptions, ClusterAddress};
 
 /// How often the list of members is refreshed.
 const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
+/// A lookup that takes longer than this suggests a silent name server.
+const SLOW_LOOKUP: Duration = Duration::from_millis(200);
 
 /// A cluster node, with a connection that is opened on first use.
 #[derive(Debug)]
@@ -40,6 +42,13 @@ impl Node {
             .keep_alive_timeout(options.attempt_timeout.max(std::time::Duration::from_secs(1)));
         let (channel, cluster_ids) = Default::default();
         Ok(Arc::new(Self { address: address.into(), endpoint, connector, channel, cluster_ids }))
+    }
+
+    /// Waits for the first lookup of the node's name.
+    async fn resolve(&self) {
+        if !self.is_connected() {
+            self.connector.resolve(&self.address).await;
+        }
     }
 
     /// Returns the connection and its id, connecting first if needed. If the connection fails, pass the id to
@@ -125,12 +134,31 @@ impl Nodes {
             last_discovery: None,
         };
         for text in &options.endpoints {
-            state.learn(text, options)?;
+            for endpoint in text.trim().parse::<ClusterAddress>()?.endpoints() {
+                state.learn(&endpoint, options)?;
+            }
         }
         if state.order.is_empty() {
             return Err(ClientError::usage("no server is known; run `connect lectern://HOST:PORT` first"));
         }
         Ok(Self { state: Mutex::new(state) })
+    }
+
+    /// Waits for the first lookup of a node's name, for at most `limit`. Timeouts for connecting start after this.
+    pub(crate) async fn resolve(&self, node: &Node, limit: Duration) {
+        if tokio::time::timeout(SLOW_LOOKUP, node.resolve()).await.is_ok() {
+            return;
+        }
+        // The other names will be just as slow, so look them up meanwhile.
+        for other in self.all() {
+            tokio::spawn(async move { other.resolve().await });
+        }
+        let _ = tokio::time::timeout(limit.saturating_sub(SLOW_LOOKUP), node.resolve()).await;
+    }
+
+    /// Returns the members' addresses, as last reported by a node that had a leader.
+    pub(crate) fn members(&self) -> Vec<String> {
+        self.state().members.clone()
     }
 
     /// Replaces all known nodes and trust settings with those of `others`.

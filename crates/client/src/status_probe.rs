@@ -2,13 +2,22 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_proto::v1::GetStatusResponse;
+use lectern_proto::v1::{GetStatusResponse, Member};
 
 use crate::{Client, ClientError};
 
 /// How long a node that failed to answer stays at the end of the list of nodes to ask. Without this, a leader that is
 /// blocked by a firewall would delay every probe.
 const AVOID_FOR: Duration = Duration::from_secs(40);
+
+/// A new leader has not heard from anybody yet, so a shorter silence means nothing.
+const MAX_SILENCE_MS: u64 = 2_000;
+
+/// Returns false if the leader reports that a member neither acknowledges entries nor makes progress on a snapshot.
+/// Automatic membership counts the same silence.
+pub fn is_replicating(member: &Member) -> bool {
+    member.silent_ms.is_none_or(|ms| ms < MAX_SILENCE_MS)
+}
 
 /// One node's view of the cluster.
 #[derive(Clone, Debug, PartialEq)]

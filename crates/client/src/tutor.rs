@@ -179,7 +179,9 @@ impl Client {
         let unreachable = |message: String| {
             ClientError::unavailable(TUTOR_AWAY, format!("cannot reach the tutor at {address}: {message}"))
         };
-        let on_this_machine = address.parse::<ClusterAddress>().is_ok_and(|address| is_loopback(&address.host));
+        let on_this_machine = address
+            .parse::<ClusterAddress>()
+            .is_ok_and(|address| is_loopback(&address.host) && address.others.is_empty());
         let connector = match (tutor.secure, ProgramTls::for_tutors(&self.trust())) {
             (true, Some(tls)) => Connector::tls(move || tls.config()),
             (true, None) => {
@@ -199,6 +201,7 @@ impl Client {
             .connect_timeout(self.options().connect_timeout)
             .http2_keep_alive_interval(KEEPALIVE)
             .keep_alive_timeout(KEEPALIVE);
+        connector.resolve(address).await;
         endpoint.connect_with_connector(connector).await.map_err(|error| unreachable(root_cause(&error)))
     }
 }

@@ -177,6 +177,7 @@ async fn read_from<F: Subscription>(
     subscription: &mut F,
     delivered: &mut bool,
 ) -> Result<(), Status> {
+    client.nodes().resolve(node, client.options().call_deadline).await;
     let open_timeout = client.options().connect_timeout + client.options().attempt_timeout;
     let timed_out = |_| Status::unavailable(format!("{}: no answer in time", node.address));
     let mut stream = tokio::time::timeout(open_timeout, subscription.open(client, node)).await.map_err(timed_out)??;

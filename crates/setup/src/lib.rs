@@ -14,6 +14,8 @@ mod install;
 mod token;
 mod worker;
 
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, TcpListener};
+
 pub use install::{InstallArgs, Installer, Plan, install, read_token};
 pub use token::{InvalidJoinToken, JoinTokenText};
 pub use worker::WorkerJoin;
@@ -29,9 +31,15 @@ pub fn host_and_port(host: &str, port: u16) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
-/// Returns the default address to listen on: `::` if `host` is an IPv6 address, and `0.0.0.0` otherwise.
-pub fn any_address(host: &str) -> std::net::IpAddr {
-    if host.contains(':') { std::net::Ipv6Addr::UNSPECIFIED.into() } else { std::net::Ipv4Addr::UNSPECIFIED.into() }
+/// Returns the default address to listen on. For a host name, that is `::` if such a socket also accepts IPv4.
+pub fn any_address(host: &str) -> IpAddr {
+    let is_ipv6 = host.parse::<IpAddr>().map_or_else(|_| has_dual_stack(), |address| address.is_ipv6());
+    if is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() }
+}
+
+fn has_dual_stack() -> bool {
+    let setting = std::fs::read_to_string("/proc/sys/net/ipv6/bindv6only");
+    setting.is_ok_and(|only_ipv6| only_ipv6.trim() == "0") && TcpListener::bind((Ipv6Addr::UNSPECIFIED, 0)).is_ok()
 }
 
 /// Quotes a value for a TOML file. The value must not contain control characters.

@@ -39,6 +39,14 @@ impl Validity {
     }
 }
 
+/// Returns true if a client that checks host names would not accept the certificate for `host`.
+pub fn lacks_host(certificate: &CertificateDer<'_>, host: &str) -> bool {
+    let Ok(name) = rustls::pki_types::ServerName::try_from(host) else { return false };
+    webpki::EndEntityCert::try_from(certificate)
+        .and_then(|parsed| parsed.verify_is_valid_for_subject_name(&name))
+        .is_err()
+}
+
 /// Reads all certificates from a PEM file. Fails if the file contains none.
 pub fn read_certificates(path: &Path) -> Result<Chain, MaterialError> {
     let problem = |problem: String| MaterialError::File { path: path.to_owned(), problem };

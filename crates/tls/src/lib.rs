@@ -38,12 +38,15 @@ mod connector;
 mod fingerprint;
 mod material;
 mod name;
+mod proxy;
+mod race;
+mod resolver;
 mod stream;
 mod trust;
 mod untrusted;
 mod verify;
 
-pub use certificate::{CertificateDer, Chain, Validity, read_certificates};
+pub use certificate::{CertificateDer, Chain, Validity, lacks_host, read_certificates};
 pub use connector::Connector;
 pub use fingerprint::Fingerprint;
 pub use material::{Accepts, Material, MaterialError, Paths};

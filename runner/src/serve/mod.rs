@@ -54,6 +54,7 @@ const POLL_DELAY_RANGE: (Duration, Duration) = (Duration::from_millis(100), Dura
 /// Leases and runs checks until `shutdown` completes.
 pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output = ()>) -> Result<()> {
     let client = config.client()?;
+    client.remember_members(runner.state().path("members"));
     if let Some(address) = config.metrics_listen {
         metrics::serve(address).await?;
     }

@@ -22,8 +22,8 @@ pub struct JoinArgs {
     /// The IP address to listen on [default: all]
     #[arg(long, value_name = "IP")]
     listen: Option<IpAddr>,
-    /// The port for students' programs; metrics use the second one after it
-    #[arg(long, default_value_t = 7650, value_parser = clap::value_parser!(u16).range(1_024..=65_533))]
+    /// The port for students' programs; metrics use the second one after it, or 7652 if it is below 1024
+    #[arg(long, default_value_t = 7650, value_parser = clap::value_parser!(u16).range(1..=65_533))]
     port: u16,
     /// Print the result as JSON
     #[arg(long)]
@@ -159,7 +159,10 @@ fn config_text(args: &JoinArgs, host: &str, nodes: &[String], data_dir: &Path) -
         format!("data_dir = {}", toml_string(data_dir.display())),
         format!("listen = \"{}\"", SocketAddr::new(listen, args.port)),
         format!("address = {}", toml_string(host_and_port(host, args.port))),
-        format!("metrics_listen = \"{}\"", SocketAddr::new(local, args.port + 2)),
+        format!(
+            "metrics_listen = \"{}\"",
+            SocketAddr::new(local, if args.port < 1_024 { 7652 } else { args.port + 2 })
+        ),
         "\n[ollama]\nrequire_test = true".to_owned(),
         "\n[tls]\ncertificate = \"tutor.pem\"\nkey = \"tutor.key\"\n".to_owned(),
     ]

@@ -162,11 +162,13 @@ fn build_shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
     let ollama = Ollama::new(&config.ollama.url, timeouts.connect)?;
     let ranker =
         SemanticRanker::new(ollama.clone(), config.ollama.embedding.clone(), config.data_dir.join("embeddings"));
+    let tutor_client = config.own_client()?;
+    // Before the index is opened, because an index of another release empties the folder.
+    tutor_client.remember_members(config.data_dir.join("members"));
     let material_index = Arc::new(MaterialIndex::open(&config.data_dir, ranker)?);
     let queue = Queue::new(config.ollama.parallel, config.limits.waiting);
     let tutor = Tutor::new(ollama, config.model(), timeouts, queue, config.quotas());
     tutor.set_admission(model_test::admission(&config, None));
-    let tutor_client = config.own_client()?;
     Ok(Arc::new(Shared { config, tutor_client, material_index, tutor }))
 }
 
