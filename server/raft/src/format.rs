@@ -3,15 +3,20 @@
 //! | key | value |
 //! |---|---|
 //! | `a` + node, big-endian | an index that the peer has applied, so its log must reach at least that far |
+//! | `c` + node, big-endian | why the node's history can't be trusted |
 //! | `e` + index, big-endian | the log entry |
 //! | `i` + node, big-endian | the first incarnation seen for the peer |
 //! | `r` + node, big-endian | empty; marks the node as removed from the cluster |
+//! | `s` + node, big-endian | the peer's last report of its run and its applied index |
+//! | `t` + term, big-endian | the index of the term's first entry, once that entry is compacted |
+//! | `u` + number, big-endian | the id of a run of this node, and the last index when it began |
 //! | `w` + node, big-endian | empty; marks an initial voter that has accepted this node's handshake |
 //! | `m/identity` | this node's identity |
 //! | `m/founding` | the cluster's initial configuration; absent on nodes that joined later |
 //! | `m/hard_state` | term, vote and commit index |
 //! | `m/last` | index of the last entry, used to detect a lost tail |
 //! | `m/truncated` | index and term of the last compacted entry |
+//! | `m/run` | number and id of the latest run |
 //! | `m/state` | name of the state directory, once a snapshot was installed |
 //! | `m/recovered` | the configuration that a recovery must still write to the state; deleted afterwards |
 //!
@@ -28,6 +33,7 @@ pub(crate) const BOOTSTRAP: &[u8] = b"m/founding";
 pub(crate) const HARD_STATE: &[u8] = b"m/hard_state";
 pub(crate) const LAST: &[u8] = b"m/last";
 pub(crate) const TRUNCATED: &[u8] = b"m/truncated";
+pub(crate) const RUN: &[u8] = b"m/run";
 pub(crate) const STATE: &[u8] = b"m/state";
 pub(crate) const RECOVERED: &[u8] = b"m/recovered";
 /// The exclusive upper bound of all entry keys.
@@ -41,6 +47,12 @@ pub(crate) const REMOVED: (&[u8], &[u8]) = (b"r", b"s");
 
 /// The key range of the markers that record which initial voters have accepted this node.
 pub(crate) const MET: (&[u8], &[u8]) = (b"w", b"x");
+/// The key range of the conflicts between histories.
+pub(crate) const CONFLICTS: (&[u8], &[u8]) = (b"c", b"d");
+/// The key range of the peers' sightings.
+pub(crate) const SIGHTINGS: (&[u8], &[u8]) = (b"s", b"t");
+/// The exclusive upper bound of all term keys.
+pub(crate) const TERMS_END: &[u8] = b"u";
 
 fn numbered(prefix: u8, number: u64) -> Vec<u8> {
     let mut key = vec![prefix];
@@ -71,6 +83,22 @@ pub(crate) fn removed_key(node: NodeId) -> Vec<u8> {
 /// Returns the key that records that the initial voter `node` has accepted this node.
 pub(crate) fn met_key(node: NodeId) -> Vec<u8> {
     numbered(b'w', node)
+}
+
+pub(crate) fn conflict_key(node: NodeId) -> Vec<u8> {
+    numbered(b'c', node)
+}
+
+pub(crate) fn sighting_key(node: NodeId) -> Vec<u8> {
+    numbered(b's', node)
+}
+
+pub(crate) fn term_key(term: u64) -> Vec<u8> {
+    numbered(b't', term)
+}
+
+pub(crate) fn run_key(number: u64) -> Vec<u8> {
+    numbered(b'u', number)
 }
 
 /// Returns the index or node ID that follows a key's one-byte prefix.

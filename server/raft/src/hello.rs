@@ -1,6 +1,6 @@
 //! The types that nodes exchange in their handshake.
 
-use crate::NodeId;
+use crate::{History, NodeId};
 
 /// The identity of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +29,8 @@ pub struct Greeting {
     pub durable: u64,
     /// True if the sender has already accepted this node's handshake.
     pub welcomed: bool,
+    /// What the sender knows about both nodes' histories. `None` from releases before 0.4.0.
+    pub history: Option<History>,
 }
 
 /// The reason why a peer's handshake was rejected.

@@ -2,7 +2,7 @@
 
 use raft::eraftpb::Entry;
 
-use crate::{Greeting, Hello, NodeId, Trust, membership::Roster};
+use crate::{Greeting, Hello, NodeId, Sighting, Trust, membership::Roster};
 
 /// The caller's ID for a proposal or a read. The ID must be unique while the request is pending. The replica includes
 /// the ID in its replies.
@@ -24,6 +24,22 @@ pub enum Input {
     HelloRejected {
         /// The peer's identity.
         by: Hello,
+    },
+    /// An authenticated peer refused this node. Its greeting may show that this node has lost history.
+    RefusedBy(Greeting),
+    /// A connected peer reported its progress.
+    PeerSeen {
+        /// The reporting peer.
+        peer: NodeId,
+        /// The report, with the incarnation and run from the handshake of the stream that carried it.
+        sighting: Sighting,
+    },
+    /// A peer answered a probe.
+    RoundTrip {
+        /// The peer that answered.
+        peer: NodeId,
+        /// How long the answer took.
+        ms: u64,
     },
     /// A Raft message arrived from a peer whose handshake was accepted.
     Message {

@@ -25,7 +25,7 @@ impl<D: Disk> Replica<D> {
     pub(crate) fn tick(&mut self) {
         self.writes.tick(self.config.tick_ms);
         self.expire();
-        if self.frozen() {
+        if self.stop_if_rolled_back() || self.frozen() {
             return;
         }
         self.write_commit();
@@ -33,6 +33,7 @@ impl<D: Disk> Replica<D> {
         self.hand_over_if_unfit();
         self.leave_joint_configuration();
         self.reconcile();
+        self.stretch_election_timeout();
         if self.must_skip_election() {
             if let Some(missing) = self.peers.unmet().first() {
                 self.notice(format!(
@@ -99,7 +100,9 @@ impl<D: Disk> Replica<D> {
 
     pub(crate) fn hello(&mut self, connection: u64, greeting: &Greeting) {
         let (ours, peer) = (self.membership(), greeting.hello.node);
-        let result = self.peers.check_handshake(&self.config.hello, &ours, greeting, &mut self.writes.peer_records);
+        let result = self.check_history(greeting).and_then(|()| {
+            self.peers.check_handshake(&self.config.hello, &ours, greeting, &mut self.writes.peer_records)
+        });
         if let Err(HelloRejection { reason, .. }) = &result {
             self.notice(format!("refused node {peer}: {reason}"));
             self.stop_if_left_behind(&greeting.hello);
@@ -127,8 +130,8 @@ impl<D: Disk> Replica<D> {
         if recovered && members(&self.conf_state).contains(&by.node) && self.raw.raft.leader_id == raft::INVALID_ID {
             self.stopping = Some(format!(
                 "the cluster was recovered without this node after a lost majority: node {} is at epoch {}, and this one still at \
-                 epoch {}. Empty the data directory and let it join again under a new number. If that recovery was a mistake, \
-                 empty the data directory of node {} instead, and then start this one",
+                 epoch {}. Keep its data with `lectern-server set-aside`, and let it join again under a new number. If that \
+                 recovery was a mistake, do so with node {} instead, and then start this one",
                 by.node, by.epoch, me.epoch, by.node
             ));
         }
@@ -165,8 +168,14 @@ impl<D: Disk> Replica<D> {
         if !self.peers.accepts_messages_from(&self.membership(), from) {
             return self.notice(format!("ignored what node {from} says: it is no member"));
         }
+        if self.has_conflict_with(from) || self.detect_fork(&message) {
+            return;
+        }
         self.peers.record_message(from, self.now);
-        self.health.record_message(from, self.now);
+        // Only an answer shows that the peer hears this node. A peer that hears nobody still asks for votes.
+        if matches!(kind, MessageType::MsgAppendResponse | MessageType::MsgHeartbeatResponse) {
+            self.health.record_message(from, self.now);
+        }
         if self.frozen() || self.must_ignore(kind) {
             return;
         }
@@ -342,7 +351,7 @@ impl<D: Disk> Replica<D> {
         });
         let accepted = message.is_some_and(|mut message| {
             self.peers.record_message(from, self.now);
-            if self.frozen() || self.peers.is_unmet() {
+            if self.frozen() || self.peers.is_unmet() || self.has_conflict_with(from) || self.knows_of_fork() {
                 return false;
             }
             message.mut_snapshot().data = id.clone().into_bytes();

@@ -115,6 +115,7 @@ mod failpoints;
 mod fetches;
 mod format;
 mod hello;
+mod history;
 mod input;
 mod inputs;
 mod inspect;
@@ -132,6 +133,7 @@ mod ready;
 mod recovery;
 mod replica;
 mod rng;
+mod round_trips;
 pub mod sim;
 mod snapshots;
 mod state_hash;
@@ -150,6 +152,7 @@ pub use effect::{Committed, CommittedKind, Effect, Persist, Refused, Reply, Role
 pub use error::{OpenError, REPLACE_NODE};
 pub use failpoints::Failpoint;
 pub use hello::{Greeting, Hello, HelloRejection};
+pub use history::{Conflict, Histories, History, Run, Sighting, begin_run};
 pub use input::{Input, RequestId, SnapshotMeta};
 pub use inspect::{InspectedEntry, LogView, configuration_change, inspect, inspect_entries};
 pub use log::{

@@ -297,15 +297,24 @@ impl<D: Disk> Log<D> {
     /// Discards entries up to and including `through`. Returns the batch that deletes them from disk.
     pub(crate) fn compact(&mut self, through: u64) -> Batch {
         let first = self.term_index.truncated().0 + 1;
+        let mut batch = Batch::default();
+        for (start, term) in self.term_index.term_starts().take_while(|(start, _)| *start <= through) {
+            batch.put(format::term_key(term), format::encode_numbers(&[start]));
+        }
         self.term_index.compact(through);
         while let Some(cached) = self.cache.pop_front_if(|cached| cached.entry.index <= through) {
             self.cached_bytes -= cached.bytes;
         }
         let (index, term) = self.term_index.truncated();
-        let mut batch = Batch::default();
         batch.put(format::TRUNCATED, format::encode_numbers(&[index, term]));
         batch.delete_range(entry_key(first), entry_key(through + 1));
         batch
+    }
+
+    /// Returns the index at which the next term after `term` began, if this node has compacted such an entry.
+    pub(crate) fn compacted_term_start_after(&self, term: u64) -> Result<Option<u64>, OpenError> {
+        let records = self.disk.scan(&format::term_key(term + 1), format::TERMS_END, 1)?;
+        records.first().map(|(_, value)| format::decode_numbers("term", value).map(|[start]| start)).transpose()
     }
 
     /// Builds the batch that switches to a staged snapshot. The batch deletes all entries and makes the snapshot the
@@ -488,11 +497,11 @@ pub(crate) fn load_peers<D: Disk>(disk: &D, me: NodeId) -> Result<StoredPeers, O
     Ok(peers)
 }
 
-fn node_id_from_key(key: &[u8]) -> Result<NodeId, OpenError> {
+pub(crate) fn node_id_from_key(key: &[u8]) -> Result<NodeId, OpenError> {
     format::number_of(key).ok_or_else(|| OpenError::corrupt("peer", "its key is not a node"))
 }
 
-fn scan_all<D: Disk>(disk: &D, (from, to): (&[u8], &[u8])) -> Result<Vec<Record>, DiskError> {
+pub(crate) fn scan_all<D: Disk>(disk: &D, (from, to): (&[u8], &[u8])) -> Result<Vec<Record>, DiskError> {
     disk.scan(from, to, u64::MAX)
 }
 

@@ -17,7 +17,7 @@
 //! acknowledgements. To detect this, nodes report their applied index to each other and store the reports. A peer is
 //! rejected if its log ends before an index that it reported. There are no false positives, because a node only applies
 //! durable entries and never discards committed ones. However, the loss of entries after the last report goes
-//! undetected.
+//! undetected. The `history` module keeps the peer out after its log has grown again.
 //!
 //! **Non-members.** A peer outside this node's configuration is rejected, unless the peer claims to be a member of a
 //! newer configuration. In that case, this node may simply be behind.
@@ -149,7 +149,7 @@ impl Peers {
         Ok(me.clone())
     }
 
-    fn check_identity(&self, me: &Hello, hello: &Hello) -> Result<(), String> {
+    pub(crate) fn check_identity(&self, me: &Hello, hello: &Hello) -> Result<(), String> {
         let (node, cluster, epoch) = (hello.node, &hello.cluster_id, hello.epoch);
         if *cluster != me.cluster_id {
             return Err(format!(
@@ -192,7 +192,7 @@ impl Peers {
     }
 
     /// Checks that the peer's log still reaches the highest applied index that the peer has reported.
-    fn check_log_length(&self, greeting: &Greeting) -> Result<(), String> {
+    pub(crate) fn check_log_length(&self, greeting: &Greeting) -> Result<(), String> {
         let (node, durable) = (greeting.hello.node, greeting.durable);
         if self.is_impostor(node) {
             // The recorded index belongs to a different incarnation.
@@ -205,8 +205,7 @@ impl Peers {
         }
         Err(format!(
             "node {node} comes back with a log that ends at entry {durable}, and it had applied entry {known}: what it had confirmed is gone \
-             (was its data directory restored from an old copy?). Remove it from the cluster, empty its data directory, and let it \
-             join again under a new number"
+             (was its data directory restored from an old copy?). Keep all data directories, and run `lectern-monitor doctor`"
         ))
     }
 
@@ -303,7 +302,14 @@ mod tests {
     }
 
     fn greeting(node: NodeId, incarnation: &str) -> Greeting {
-        Greeting { hello: hello(node, incarnation), configured_at: 9, member: true, durable: 9, welcomed: false }
+        Greeting {
+            hello: hello(node, incarnation),
+            configured_at: 9,
+            member: true,
+            durable: 9,
+            welcomed: false,
+            history: None,
+        }
     }
 
     fn ours() -> Membership {

@@ -72,8 +72,8 @@ impl RecoveryPreview {
              \n\
              Everything in this log is kept, also what was never confirmed to anyone.\n\
              What was confirmed after entry {commit} and is not in this log is lost.\n\
-             The others ({}) are given up: start none of them again before\n\
-             its data directory is empty, and let each join again.\n\
+             The others ({}) are given up: stop each, keep its data with\n\
+             `lectern-server set-aside`, and let it join again.\n\
              \n\
              Look at the other survivors first, and recover the one whose log ends at the\n\
              highest term, then the highest entry.\n",
@@ -136,6 +136,8 @@ pub fn recover<D: Disk>(disk: &D, applied: &Applied, epoch: u64) -> Result<Recov
     for node in to_remove {
         batch.put(format::removed_key(node), format::encode_text(""));
     }
+    // The operator has chosen this node's history.
+    batch.delete_range(format::CONFLICTS.0, format::CONFLICTS.1);
     blank_conf_changes(disk, applied.index + 1, &mut batch)?;
     disk.write(&batch)?;
     disk.sync()?;
@@ -251,7 +253,8 @@ mod tests {
         let stops = |hello: Hello| {
             let (disk, applied) = survivor();
             let (mut replica, _) = open(&disk, applied).unwrap();
-            let greeting = crate::Greeting { hello, configured_at: 1, member: true, durable: 1, welcomed: false };
+            let greeting =
+                crate::Greeting { hello, configured_at: 1, member: true, durable: 1, welcomed: false, history: None };
             let effects = replica.step([Input::Hello { connection: 1, greeting }], 0);
             effects.into_iter().find_map(|effect| match effect {
                 Effect::Stop(reason) => Some(reason),

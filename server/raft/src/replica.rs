@@ -10,6 +10,7 @@ use crate::{
     codec::sorted,
     conf_state::{members, voters},
     config::widen,
+    history::Witness,
     leader_disk::LeaderDisk,
     log::{Log, load_peers},
     membership::{HealthTracker, Roster},
@@ -19,6 +20,7 @@ use crate::{
     ready::Installing,
     recovery,
     rng::{mix, mix3},
+    round_trips::RoundTrips,
     state_hash::StateHashes,
     writes::Writes,
 };
@@ -57,6 +59,8 @@ pub struct Replica<D: Disk> {
     pub(crate) disk_hand_overs: u64,
     pub(crate) state_hashes: StateHashes,
     pub(crate) peers: Peers,
+    pub(crate) witness: Witness,
+    pub(crate) round_trips: RoundTrips,
     pub(crate) compacting: bool,
     /// The highest index of an [`Input::CompactThrough`].
     pub(crate) compact_through: u64,
@@ -112,6 +116,7 @@ impl<D: Disk> Replica<D> {
         recovery::refuse_unfinished(&disk)?;
         let log = Log::open(disk, &config.hello, &applied, config.cache_bytes, now)?;
         let stored_peers = load_peers(&log.disk, config.node)?;
+        let witness = Witness::load(&log.disk, config.node, now)?;
         log.snapshots.borrow_mut().configure(config.snapshot_timeouts());
         let raw = RawNode::new(&config.raft(applied.index), log, logger)
             .map_err(|error| OpenError::Config(error.to_string()))?;
@@ -140,6 +145,8 @@ impl<D: Disk> Replica<D> {
             disk_hand_overs: 0,
             state_hashes: StateHashes::default(),
             peers: Peers::new(stored_peers),
+            witness,
+            round_trips: RoundTrips::default(),
             compacting: false,
             compact_through: 0,
             installing: None,
@@ -162,7 +169,10 @@ impl<D: Disk> Replica<D> {
         replica.role = replica.current_role();
         replica.effects.push(Effect::RoleChanged(replica.role));
         let ConfState { voters, voters_outgoing, .. } = &replica.conf_state;
-        if *voters == [replica.config.node] && voters_outgoing.is_empty() {
+        if *voters == [replica.config.node]
+            && voters_outgoing.is_empty()
+            && !replica.has_conflict_with(replica.config.node)
+        {
             // A sole voter can campaign immediately. If this fails, a later tick starts the election.
             let _ = replica.raw.campaign();
         }
@@ -201,11 +211,20 @@ impl<D: Disk> Replica<D> {
         self.diverged
     }
 
+    /// Returns true if the replica stopped because it could not read its disk, which a restart may fix.
+    #[must_use]
+    pub fn may_restart(&self) -> bool {
+        !self.diverged && self.raw.store().failure().is_some()
+    }
+
     fn handle(&mut self, input: Input) {
         match input {
             Input::Tick => self.tick(),
             Input::Hello { connection, greeting } => self.hello(connection, &greeting),
             Input::HelloRejected { by } => self.hello_rejected(&by),
+            Input::RefusedBy(greeting) => drop(self.check_history(&greeting)),
+            Input::PeerSeen { peer, sighting } => self.peer_seen(peer, sighting),
+            Input::RoundTrip { peer, ms } => self.round_trips.record(peer, ms, self.now),
             Input::Message { from, bytes } => self.message(from, &bytes),
             Input::PeerLost { peer, refused } => self.peer_lost(peer, refused),
             Input::Propose { id, data } => self.propose(id, data),
@@ -223,7 +242,10 @@ impl<D: Disk> Replica<D> {
             Input::Applied { index } => self.applied(index),
             Input::EntriesFetched { fetch, result } => self.entries_fetched(fetch, result),
             Input::SnapshotMade { to, result } => self.snapshot_made(to, result),
-            Input::SnapshotProgress { to, id } => self.raw.mut_store().snapshots.get_mut().on_progress(to, &id),
+            Input::SnapshotProgress { to, id } => {
+                self.raw.mut_store().snapshots.get_mut().on_progress(to, &id);
+                self.health.record_progress(to, self.now);
+            }
             Input::SnapshotSent { to, id, ok } => self.snapshot_sent(to, &id, ok),
             Input::SnapshotStaged { id, from, bytes } => self.snapshot_staged(id, from, &bytes),
             Input::SnapshotInstalled { id } => self.snapshot_installed(&id),

@@ -72,6 +72,11 @@ impl TermIndex {
         self.runs.get(after.checked_sub(1)?).map(|run| run.1)
     }
 
+    /// Returns the first index and the number of each term that begins in the log.
+    pub(crate) fn term_starts(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
+        self.runs.iter().copied().filter(|(_, term)| *term > self.truncated.1)
+    }
+
     /// Finds the longest prefix of `low..high` that fits in `max_bytes`, and returns its exclusive end. The prefix
     /// always includes at least one entry.
     pub(crate) fn fit(&self, low: u64, high: u64, max_bytes: u64) -> u64 {

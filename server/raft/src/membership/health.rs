@@ -8,6 +8,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::Change;
 use crate::NodeId;
 
+/// A peer counts as silent if it has lacked entries without progress for this many times `lag_ms`, even if it answers
+/// heartbeats.
+const STALL_FACTOR: u64 = 5;
+
 /// A change that has been appended to the log, but hasn't taken effect yet.
 #[derive(Clone, Debug)]
 pub(crate) struct InFlight {
@@ -23,6 +27,10 @@ pub(crate) struct PeerHealth {
     last_heard: u64,
     responding: bool,
     healthy_since: Option<u64>,
+    matched: u64,
+    /// When the peer last had all entries, acknowledged a new one, or received a part of a snapshot.
+    last_progress: u64,
+    stalled: bool,
 }
 
 /// The leader's state at one tick, used to update peer health.
@@ -34,6 +42,8 @@ pub(crate) struct TickSample<'a> {
     pub(crate) others: &'a BTreeMap<NodeId, u64>,
     pub(crate) leader: NodeId,
     pub(crate) commit: u64,
+    /// The index of the leader's last entry.
+    pub(crate) last_index: u64,
     /// A voter that has been silent for longer than this doesn't count towards a majority.
     pub(crate) silence_ms: u64,
     /// See [`super::Settings::lag_ms`].
@@ -62,7 +72,14 @@ impl HealthTracker {
         }
     }
 
-    /// Records that a message arrived from a peer.
+    /// Records that a peer has received another part of a snapshot.
+    pub(crate) fn record_progress(&mut self, node: NodeId, now: u64) {
+        if let Some(peer) = self.peers.get_mut(&node) {
+            peer.last_progress = now;
+        }
+    }
+
+    /// Records that a peer has answered the leader.
     pub(crate) fn record_message(&mut self, node: NodeId, now: u64) {
         if let Some(peer) = self.peers.get_mut(&node) {
             (peer.last_heard, peer.responding) = (now, true);
@@ -92,10 +109,22 @@ impl HealthTracker {
         let required_index = self.commits.front().filter(|(at, _)| *at <= cutoff).map(|(_, commit)| *commit);
         self.peers.retain(|node, _| sample.others.contains_key(node));
         for (node, matched) in sample.others {
-            let unseen = PeerHealth { last_heard: now, responding: false, healthy_since: None };
+            let unseen = PeerHealth {
+                last_heard: now,
+                responding: false,
+                healthy_since: None,
+                matched: 0,
+                last_progress: now,
+                stalled: false,
+            };
             let peer = self.peers.entry(*node).or_insert(unseen);
             peer.responding &= now.saturating_sub(peer.last_heard) <= sample.lag_ms;
-            if peer.responding && required_index.is_some_and(|required| *matched >= required) {
+            if *matched > peer.matched || *matched >= sample.last_index {
+                peer.last_progress = now;
+            }
+            peer.matched = *matched;
+            peer.stalled = now.saturating_sub(peer.last_progress) > sample.lag_ms.saturating_mul(STALL_FACTOR);
+            if peer.responding && !peer.stalled && required_index.is_some_and(|required| *matched >= required) {
                 peer.healthy_since.get_or_insert(now);
             } else {
                 peer.healthy_since = None;
@@ -131,7 +160,8 @@ impl HealthTracker {
     /// Returns a peer's `(silent_since, healthy_since)` times.
     pub(crate) fn peer_health(&self, node: NodeId) -> (Option<u64>, Option<u64>) {
         let Some(peer) = self.peers.get(&node) else { return (None, None) };
-        ((!peer.responding).then_some(peer.last_heard), peer.healthy_since)
+        let silent_since = [(!peer.responding).then_some(peer.last_heard), peer.stalled.then_some(peer.last_progress)];
+        (silent_since.into_iter().flatten().min(), peer.healthy_since)
     }
 }
 
@@ -173,6 +203,7 @@ mod tests {
                 others: &self.others,
                 leader: 1,
                 commit: self.commit,
+                last_index: self.commit,
                 silence_ms: SILENCE,
                 lag_ms: LAG,
             });
@@ -241,5 +272,29 @@ mod tests {
         leader.tick();
         assert_eq!(leader.health.peer_health(3), (Some(leader.now), None));
         assert_eq!(leader.health.contact_since(), None);
+    }
+
+    /// A follower with a hung disk, or behind a link that drops large packets, still answers heartbeats.
+    #[test]
+    fn peer_without_progress_counts_as_silent() {
+        let mut health = HealthTracker::default();
+        let others = BTreeMap::from([(2, 3), (3, 3)]);
+        for now in (0..LAG * (STALL_FACTOR + 1)).step_by(20) {
+            health.record_message(2, now);
+            health.record_message(3, now);
+            health.record_progress(3, now);
+            health.tick(&TickSample {
+                now,
+                voters: [&[1, 2, 3], &[]],
+                others: &others,
+                leader: 1,
+                commit: 3,
+                last_index: 9,
+                silence_ms: SILENCE,
+                lag_ms: LAG,
+            });
+        }
+        assert_eq!(health.peer_health(2), (Some(0), None));
+        assert_eq!(health.peer_health(3).0, None, "it receives a snapshot");
     }
 }

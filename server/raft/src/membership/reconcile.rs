@@ -56,6 +56,7 @@ impl<D: Disk> Replica<D> {
             others: &others,
             leader: self.config.node,
             commit: self.raw.raft.raft_log.committed,
+            last_index: self.raw.raft.raft_log.last_index(),
             silence_ms: self.config.silence_ms(),
             lag_ms: self.config.membership.lag_ms,
         });

@@ -112,6 +112,7 @@ impl<M: Machine> World<M> {
                 let offset_ms = self.nodes[&to].system_clock - self.nodes[&from].stamping_clock;
                 let trust = self.trust(to);
                 self.feed(from, Input::ClockOffset { peer: to, offset_ms, trust })?;
+                self.report_progress(to, from)?;
             }
         }
         Ok(())

@@ -23,18 +23,19 @@ impl<M: Machine> World<M> {
             if !reachable || self.connections.contains(&(id, peer)) || !self.nodes[&peer].is_up() {
                 continue;
             }
-            if let Some(greeting) = self.greeting(id, false) {
+            if let Some(greeting) = self.greeting(id, peer, false) {
                 let (connection, delay) = (connection_id(self.nodes[&id].generation, false), 1 + self.rng.below(3));
                 self.schedule(delay, Event::Input { node: peer, input: Input::Hello { connection, greeting } });
             }
         }
     }
 
-    fn greeting(&self, id: NodeId, welcomed: bool) -> Option<Greeting> {
+    fn greeting(&self, id: NodeId, peer: NodeId, welcomed: bool) -> Option<Greeting> {
         let status = self.nodes[&id].replica.as_ref().map(Replica::<SimDisk>::status)?;
         let hello = self.nodes[&id].config.hello.clone();
         let (configured_at, member, durable) = (status.configured_at, status.is_member(), status.durable_index);
-        Some(Greeting { hello, configured_at, member, durable, welcomed })
+        let history = self.nodes[&id].replica.as_ref().map(|replica| replica.histories().for_peer(peer));
+        Some(Greeting { hello, configured_at, member, durable, welcomed, history })
     }
 
     /// Continues a handshake after node `id` has accepted or rejected the hello from `peer`.
@@ -69,7 +70,7 @@ impl<M: Machine> World<M> {
             self.schedule(1, Event::CompareClocks(id));
             return Ok(());
         }
-        let Some(greeting) = self.greeting(id, true) else { return Ok(()) };
+        let Some(greeting) = self.greeting(id, peer, true) else { return Ok(()) };
         let delay = 1 + self.rng.below(5);
         let answer = Input::Hello { connection: connection_id(self.nodes[&id].generation, true), greeting };
         // The reply is dropped if the peer crashes before it arrives.
@@ -96,7 +97,9 @@ impl<M: Machine> World<M> {
             // - The peer's hello arrived after a newer report of its applied index. The log position in the hello then
             //   makes the peer look as if it had lost entries, so it is rejected once.
             let overtaken = rejection.reason.contains("comes back with a log that ends");
-            overtaken || [id, peer].iter().any(|node| self.nodes[node].wiped || gone(node)) || self.nodes[&peer].joined
+            overtaken
+                || [id, peer].iter().any(|node| self.nodes[node].wiped || self.nodes[node].rolled_back || gone(node))
+                || self.nodes[&peer].joined
         };
         ensure(justified, || format!("node {id} turns node {peer} away: {rejection:?}"))
     }

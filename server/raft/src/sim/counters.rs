@@ -66,6 +66,7 @@ counters! {
     stops = "stops with a sentence",
     starts_refused = "starts refused with a sentence",
     disks_lost = "disks lost",
+    disks_rolled_back = "disks restored from older copies",
     hellos_turned_away = "hellos turned away",
     wiped_turned_away = "refusals of wiped nodes",
     requests_granted = "requests of operators granted",

@@ -63,6 +63,13 @@ impl SimDisk {
         Self::default()
     }
 
+    /// Returns an independent disk with this disk's durable data, like a hypervisor's snapshot.
+    #[must_use]
+    pub fn image(&self) -> Self {
+        let durable = self.0.borrow().durable.clone();
+        Self(Rc::new(RefCell::new(DiskState { current: durable.clone(), durable, ..DiskState::default() })))
+    }
+
     /// Simulates a power loss, and returns the number of lost writes. A random prefix of the unsynced writes survives.
     /// Each write is atomic.
     pub fn crash(&self, rng: &mut Rng) -> usize {

@@ -231,6 +231,11 @@ impl<M: Machine> World<M> {
             }
             return Err(Halt::Died);
         }
+        if self.nodes[&id].rolled_back && reason.contains("it has lost its tail") {
+            self.kill(id, &format!("stops ({reason})"));
+            self.node(id).beyond_repair = true;
+            return Err(Halt::Died);
+        }
         let node = &self.nodes[&id];
         ensure(node.failure_expected || node.is_damaged(), || format!("node {id} stops: {reason}"))?;
         self.checks.counters.stops += 1;

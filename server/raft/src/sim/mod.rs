@@ -32,6 +32,8 @@
 //! acknowledged writes and one new write, and the membership must stabilize. The members' states are then compared with
 //! the responses that clients received.
 //!
+//! Some runs end by restoring older copies of disks. Exactly the restored nodes must stop (`older_disks.rs`).
+//!
 //! ```
 //! let report = lectern_raft::sim::run::<lectern_raft::sim::Ledger>(7, &lectern_raft::sim::Options::default()).unwrap();
 //! assert!(report.counters.acknowledged > 0);
@@ -52,6 +54,7 @@ mod machine;
 mod members;
 mod network;
 mod node;
+mod older_disks;
 mod plan;
 mod roster_ops;
 mod snapshots;

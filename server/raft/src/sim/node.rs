@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use crate::{
     Applied, Batch, Committed, Config, Effect, Failpoint, Hello, Input, NodeId, OpenError, Persist, Replica, Role,
-    RoleChange, bootstrap_log, bootstrap_state,
+    RoleChange, begin_run, bootstrap_log, bootstrap_state,
     membership::Roster,
     rng::Rng,
     sim::{
@@ -87,13 +87,15 @@ pub(crate) struct Node<M> {
     /// True if the node has lost its disk, including its votes and acknowledged entries. Peers must no longer trust the
     /// node.
     pub(crate) wiped: bool,
+    /// True if an older copy has replaced the disk.
+    pub(crate) rolled_back: bool,
     /// True if a disk fault was injected. The node is then allowed to stop, or to refuse to start, with an error
     /// message.
     pub(crate) failure_expected: bool,
     /// True if the node can no longer start, because the data on its disk is damaged.
     pub(crate) beyond_repair: bool,
-    /// The node's previous disk, if it was wiped.
-    lost_disk: Option<SimDisk>,
+    /// The node's previous disk, if it was wiped or rolled back.
+    pub(crate) lost_disk: Option<SimDisk>,
     /// True if the node joined later, instead of being an initial voter.
     pub(crate) joined: bool,
     /// True if the node knows it was removed, or was abandoned in a recovery. It never starts again, and its number
@@ -144,6 +146,7 @@ impl<M: Machine> Node<M> {
             directory: INITIAL_DIRECTORY.to_owned(),
             checkpoints: BTreeMap::new(),
             wiped: false,
+            rolled_back: false,
             failure_expected: false,
             beyond_repair: false,
             lost_disk: None,
@@ -163,6 +166,10 @@ impl<M: Machine> Node<M> {
         self.state = state.expect("the state directory was synced before the log switched to it").clone();
         let directory = self.directory.clone();
         self.directories.retain(|name, _| *name == directory);
+        if let Err(error) = begin_run(&self.disk, seed) {
+            self.disk.crash(&mut Rng::new(seed));
+            return Err(error);
+        }
         let applied: Applied = self.state.applied.clone();
         let (replica, effects) = Replica::open(self.config.clone(), self.disk.clone(), applied, seed, logger, now)?;
         self.replica = Some(replica);

@@ -246,7 +246,8 @@ impl<M: Machine> World<M> {
             }
         }
         ensure(self.has_recovered(), || self.why_no_progress())?;
-        self.audit()
+        self.audit()?;
+        self.restore_older_disks()
     }
 
     /// Returns true if the fault phase has had enough faults and steps. A single-node cluster that is often down may
@@ -256,7 +257,7 @@ impl<M: Machine> World<M> {
         counters.faults >= MIN_FAULTS && counters.steps >= self.options.ticks
     }
 
-    fn run_until(&mut self, end: u64, done: impl Fn(&Self) -> bool) -> Outcome {
+    pub(crate) fn run_until(&mut self, end: u64, done: impl Fn(&Self) -> bool) -> Outcome {
         while let Some(entry) = self.events.first_entry().filter(|entry| entry.key().0 <= end) {
             let ((at, _), event) = entry.remove_entry();
             self.now = at;

@@ -68,6 +68,9 @@ pub struct Cluster {
     pub short_timeouts: bool,
     pub now: u64,
     last_request_id: u64,
+    last_run_id: u64,
+    /// The copies that the script has made of nodes' disks.
+    pub images: BTreeMap<NodeId, (SimDisk, State)>,
     last_checkpoint_id: u64,
     pub output: String,
 }
@@ -125,6 +128,8 @@ impl Cluster {
         let now = self.now;
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let node = self.nodes.get_mut(&id).unwrap();
+        self.last_run_id += 1;
+        lectern_raft::begin_run(&node.disk, self.last_run_id).map_err(|error| error.to_string())?;
         let opened =
             Replica::open(node.config.clone(), node.disk.clone(), node.state.applied.clone(), id, &logger, now);
         let (replica, effects) = opened.map_err(|error| error.to_string())?;
@@ -150,16 +155,17 @@ impl Cluster {
 
     /// Sends a hello from one node to another, which replies if it accepts the hello.
     pub fn dial(&mut self, from: NodeId, to: NodeId) {
-        let greeting = self.greeting(from, false);
+        let greeting = self.greeting(from, to, false);
         self.feed(to, vec![Input::Hello { connection: DIALED, greeting }]);
     }
 
-    pub fn greeting(&self, id: NodeId, welcomed: bool) -> Greeting {
+    pub fn greeting(&self, id: NodeId, to: NodeId, welcomed: bool) -> Greeting {
         let node = &self.nodes[&id];
         let status = node.replica.as_ref().map(Replica::status);
         let extract = |status: lectern_raft::Status| (status.configured_at, status.is_member(), status.durable_index);
         let (configured_at, member, durable) = status.map_or((0, false, 0), extract);
-        Greeting { hello: node.config.hello.clone(), configured_at, member, durable, welcomed }
+        let history = node.replica.as_ref().map(|replica| replica.histories().for_peer(to));
+        Greeting { hello: node.config.hello.clone(), configured_at, member, durable, welcomed, history }
     }
 
     /// Simulates a clock comparison in which node `id`'s clock is `ahead_ms` ahead. The clock is compared with the peer
@@ -256,7 +262,7 @@ impl Cluster {
                 );
                 self.print(format!("n{id} heard hello of n{peer} and {answer}"));
                 if accepted && connection == DIALED {
-                    let greeting = self.greeting(id, true);
+                    let greeting = self.greeting(id, peer, true);
                     self.feed(peer, vec![Input::Hello { connection: ANSWERED, greeting }]);
                 }
             }

@@ -4,7 +4,7 @@ use std::{error::Error, fmt::Write as _};
 
 use goldenscript::{Argument, Command, Context, Runner};
 use lectern_raft::{
-    Batch, Disk, Greeting, Input, NodeId, Replica, Role, Trust, bootstrap_log, bootstrap_state,
+    Batch, Disk, Greeting, Input, NodeId, Replica, Role, Sighting, Trust, bootstrap_log, bootstrap_state,
     eraftpb::{ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2},
     membership::Request,
 };
@@ -138,6 +138,31 @@ impl Runner for Script {
             ("restart", [id]) => {
                 cluster.crash(parse_node_id(id)?);
                 cluster.start(parse_node_id(id)?)?;
+            }
+            ("copy-disk", [id]) => {
+                let id = parse_node_id(id)?;
+                let node = &cluster.nodes[&id];
+                node.disk.sync()?;
+                cluster.images.insert(id, (node.disk.image(), node.state.clone()));
+            }
+            // Restarts the node on the copy, and keeps its present disk as the copy.
+            ("swap-disk", [id]) => {
+                let id = parse_node_id(id)?;
+                cluster.crash(id);
+                let (disk, state) = cluster.images.get_mut(&id).ok_or("there is no copy")?;
+                let node = cluster.nodes.get_mut(&id).ok_or("there is no such node")?;
+                std::mem::swap(&mut node.disk, disk);
+                std::mem::swap(&mut node.state, state);
+                cluster.start(id)?;
+            }
+            // Node `from` reports its progress to node `to`.
+            ("report", [from, to]) => {
+                let peer = parse_node_id(from)?;
+                let Greeting { hello, history, .. } = cluster.greeting(peer, parse_node_id(to)?, false);
+                let history = history.ok_or("it is down")?;
+                let sighting =
+                    Sighting { incarnation: hello.incarnation, run: history.run, applied: history.applied_index };
+                cluster.feed(parse_node_id(to)?, vec![Input::PeerSeen { peer, sighting }]);
             }
             ("wipe", [id]) => wipe(cluster, parse_node_id(id)?),
             ("call", [from, to]) => cluster.dial(parse_node_id(from)?, parse_node_id(to)?),
@@ -304,9 +329,10 @@ fn wipe(cluster: &mut Cluster, id: NodeId) {
 fn send_hello(cluster: &mut Cluster, id: NodeId, command: &Command) -> Outcome {
     let peer = parse_node_id(named_arg(command, "node").unwrap_or("2"))?;
     let mut greeting = if cluster.nodes.contains_key(&peer) {
-        cluster.greeting(peer, false)
+        // Like a release before 0.4.0. The `call` command sends a history.
+        Greeting { history: None, ..cluster.greeting(peer, id, false) }
     } else {
-        Greeting { hello: hello(peer), configured_at: 0, member: false, durable: 0, welcomed: false }
+        Greeting { hello: hello(peer), configured_at: 0, member: false, durable: 0, welcomed: false, history: None }
     };
     if let Some(cluster_id) = named_arg(command, "cluster") {
         cluster_id.clone_into(&mut greeting.hello.cluster_id);
