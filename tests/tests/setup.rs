@@ -8,6 +8,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
+use lectern_client::{Client, ClientOptions};
 use lectern_tests::cluster::free_net;
 use lectern_tests::program::bin;
 use lectern_tests::wait::{self, TIMEOUT};
@@ -200,6 +201,30 @@ fn setup_refuses_to_overwrite_existing_installation() {
 }
 
 #[test]
+fn setup_creates_no_cluster_after_a_lost_disk() {
+    let (mut site, old) = Site::with_cluster();
+    let setup = site.setup(1);
+    site.run(&setup).ok();
+    site.kill(1);
+    fs::remove_dir_all(site.path(1, "var/lib/lectern")).unwrap();
+    assert_refused(&site.run(&setup), "holds a cluster's backups");
+    assert_refused(&site.run(&format!("{setup} --backup-to elsewhere")), "is left from a node");
+    assert_ne!(site.run(&format!("{setup} --new-cluster")).json()["cluster_id"], old["cluster_id"]);
+}
+
+#[test]
+fn renamed_node_gets_a_new_certificate() {
+    let (mut site, _) = Site::with_cluster();
+    site.kill(1);
+    let path = "etc/lectern/server.toml";
+    let config = site.read(1, path).replace(&site.host(1), &site.host(2));
+    fs::write(site.path(1, path), config).unwrap();
+    site.run(&site.setup(2).replace("--root 2", "--root 1")).ok();
+    let chain = lectern_tls::read_certificates(&site.path(1, "var/lib/lectern/tls/node.pem")).unwrap();
+    assert_eq!([1, 2].map(|machine| lectern_tls::lacks_host(&chain[0], &site.host(machine))), [true, false]);
+}
+
+#[test]
 fn setup_accepts_node_restored_from_backup() {
     let (mut site, old) = Site::with_cluster();
     site.run(&site.setup(1)).ok();
@@ -233,8 +258,8 @@ fn interrupted_node_join_can_be_resumed() {
 }
 
 #[test]
-fn node_can_join_after_first_machine_is_lost() {
-    let (mut site, _) = Site::with_cluster();
+fn losing_first_machine_cuts_off_nobody() {
+    let (mut site, first) = Site::with_cluster();
     for machine in [2, 3] {
         site.run(&site.join(machine, &site.add(1, "node", machine))).ok();
         site.start_node(machine);
@@ -242,8 +267,23 @@ fn node_can_join_after_first_machine_is_lost() {
     for node in [2, 3] {
         site.monitor(1, &format!("members await {node} --as voter")).ok();
     }
+    let address = site.monitor(1, "address").json()["address"].as_str().unwrap().to_owned();
+    // A tutor or a runner that joined when there was only one node.
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let members = site.path(8, "members");
+    let start_worker = || {
+        let _context = runtime.enter();
+        let client = Client::connect(ClientOptions::new([first["address"].as_str().unwrap()])).unwrap();
+        client.remember_members(members.clone());
+        client
+    };
+    start_worker();
+    wait::until("the members to be saved", TIMEOUT, || members.exists().then_some(()));
     site.kill(1);
     fs::remove_dir_all(site.path(1, "")).unwrap();
+    let worker = start_worker();
+    wait::until_ok("the worker to find a node", TIMEOUT, || runtime.block_on(worker.status()));
+    site.run(&format!("lectern-student connect {address} --timeout 5m")).ok();
     assert_eq!(site.run(&site.join(4, &site.add(2, "node", 4))).json()["node"], 4);
     site.start_node(4);
     site.monitor(4, "members await 4").ok();

@@ -1,5 +1,6 @@
 //! The `lectern-server backup` and `lectern-server restore` subcommands.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
@@ -55,7 +56,8 @@ after an outage.
 
 The newest backup is restored if no other backup has more data, and if a
 majority had confirmed that it contains everything acknowledged. To restore any
-other backup, add --accept-loss.";
+other backup, add --accept-loss. If the repository holds unrelated clusters, the
+command lists them, and you choose with --backup.";
 
 /// Options for opening an existing repository.
 #[derive(Debug, Args)]
@@ -130,9 +132,12 @@ enum Action {
     Prune {
         #[command(flatten)]
         from: RepositoryArgs,
-        /// How many backups to keep
+        /// How many backups to keep of each cluster
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
         keep: u32,
+        /// Also delete all backups of this cluster, if the repository holds several
+        #[arg(long, value_name = "ID")]
+        drop_cluster: Option<String>,
     },
 }
 
@@ -203,9 +208,9 @@ impl Action {
                     damaged => Err(format!("{damaged} of {} backups are damaged", results.len()).into()),
                 }
             }
-            Self::Prune { from, keep } => {
+            Self::Prune { from, keep, drop_cluster } => {
                 let passphrase = keys::read_passphrase(&from.passphrase_file)?;
-                let pruned = prune::prune(&from.repository, &passphrase, keep as usize)?;
+                let pruned = prune::prune(&from.repository, &passphrase, keep as usize, drop_cluster.as_deref())?;
                 print_line(&if from.json { json_text(&pruned_json(&pruned)) } else { pruned_text(&pruned) })
             }
         }
@@ -276,7 +281,7 @@ fn json_text(value: &Value) -> String {
 }
 
 /// Formats Unix milliseconds as an RFC 3339 timestamp, like the other Lectern programs.
-fn format_time(ms: i64) -> String {
+pub(super) fn format_time(ms: i64) -> String {
     Timestamp::from_millisecond(ms).map_or_else(|_| ms.to_string(), |time| time.to_string())
 }
 
@@ -316,12 +321,15 @@ fn created_json(created: &Created) -> Value {
     let mut value = manifest_json(&created.manifest);
     value["added_files"] = created.added_files.into();
     value["missing_entries"] = created.missing_entries.into();
+    value["other_cluster"] = created.other_cluster.clone().into();
     value
 }
 
-fn created_text(Created { manifest, added_files, .. }: &Created) -> String {
+fn created_text(Created { manifest, added_files, other_cluster, .. }: &Created) -> String {
+    let warn = |id| format!("\nWarning: the previous backup here is of another cluster, {id}. Its backups are kept.");
+    let warning = other_cluster.as_ref().map(warn).unwrap_or_default();
     format!(
-        "Created {}: {} files, {} bytes. {added_files} files and {} bytes are new in the repository.",
+        "Created {}: {} files, {} bytes. {added_files} files and {} bytes are new in the repository.{warning}",
         describe_backup(manifest),
         manifest.files.len(),
         manifest.bytes(),
@@ -354,9 +362,20 @@ fn list_text(listed: &[ListedBackup]) -> String {
     if listed.is_empty() {
         return "No backups yet.".into();
     }
+    let clusters: BTreeSet<_> =
+        listed.iter().flat_map(|(_, manifest)| manifest).map(|manifest| &manifest.cluster_id).collect();
+    let last_columns = |confirmed: &str, cluster: &str| {
+        if clusters.len() > 1 { format!("{confirmed:9}  {cluster}") } else { confirmed.to_owned() }
+    };
     let mut lines = vec![format!(
         "{:26}  {:24}  {:>4}  {:>12}  {:>14}  {:>14}  {}",
-        "backup", "made", "node", "entry", "bytes", "added", "confirmed"
+        "backup",
+        "made",
+        "node",
+        "entry",
+        "bytes",
+        "added",
+        last_columns("confirmed", "cluster")
     )];
     lines.extend(listed.iter().map(|(id, manifest)| match manifest {
         Ok(manifest) => format!(
@@ -366,7 +385,7 @@ fn list_text(listed: &[ListedBackup]) -> String {
             manifest.index,
             manifest.bytes(),
             manifest.added_bytes,
-            if manifest.confirmed { "yes" } else { "no" }
+            last_columns(if manifest.confirmed { "yes" } else { "no" }, &manifest.cluster_id)
         ),
         Err(problem) => format!("{id}  {problem}"),
     }));
@@ -397,16 +416,20 @@ fn verify_results_text(results: &[VerifyResult]) -> String {
 }
 
 fn pruned_json(pruned: &Pruned) -> Value {
-    let Pruned { backups, kept, files, bytes, oldest_ms } = pruned;
+    let Pruned { backups, kept, files, bytes, oldest_ms, clusters } = pruned;
     let oldest = oldest_ms.map(format_time);
-    json!({ "deleted": backups, "kept": kept, "deleted_files": files, "deleted_bytes": bytes, "oldest": oldest })
+    json!({
+        "deleted": backups, "kept": kept, "deleted_files": files, "deleted_bytes": bytes, "oldest": oldest,
+        "clusters": clusters,
+    })
 }
 
 fn pruned_text(pruned: &Pruned) -> String {
-    let Pruned { backups, kept, files, bytes, oldest_ms } = pruned;
+    let Pruned { backups, kept, files, bytes, oldest_ms, clusters } = pruned;
     let oldest = oldest_ms.map(|ms| format!(" What was purged before {} is in none of them.", format_time(ms)));
+    let of_clusters = if *clusters > 1 { format!(", of {clusters} unrelated clusters") } else { String::new() };
     format!(
-        "Deleted {} with {} of {bytes} bytes; {} left.{}",
+        "Deleted {} with {} of {bytes} bytes; {} left{of_clusters}.{}",
         words::count(backups.len(), "backup"),
         words::count(*files, "file"),
         if *kept == 1 { "1 is".to_owned() } else { format!("{kept} are") },

@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use lectern_lms::lookup;
 
+use super::age::Damage;
 use super::error::io_error;
 use super::manifest::{self, BackedUpFile, Manifest};
 use super::progress::Progress;
@@ -21,7 +22,7 @@ use super::repository::{Access, Repository};
 use super::source::Source;
 use super::{BackupError, age};
 use crate::descriptors::Descriptors;
-use crate::store::{AppliedMeta, Caches, StateDb};
+use crate::store::{Caches, StateDb};
 
 /// The RocksDB cache size for reading a checkpoint's metadata.
 const CACHE_BYTES: usize = 32 << 20;
@@ -38,6 +39,8 @@ pub(super) struct Created {
     pub(super) added_files: usize,
     /// The number of committed entries that the backup lacks because the node stopped before applying them.
     pub(super) missing_entries: u64,
+    /// The cluster of the repository's previous backup, if it is unrelated to this one.
+    pub(super) other_cluster: Option<String>,
 }
 
 /// Backs up the node in `data_dir` to the repository at `root`.
@@ -48,6 +51,8 @@ pub(super) fn create(data_dir: &Path, root: &Path, passphrase: &[u8], reread: bo
     let repository = Repository::open(root, passphrase, Access::Write)?;
     let max_open_files = Descriptors::claim().map_or(0, |descriptors| descriptors.allowed);
     let created = PendingBackup::start(&repository, data_dir, reread, max_open_files)?.finish()?;
+    repository.set_suspect(false);
+    Damage::Repository.set(data_dir, false);
     if created.manifest.confirmed
         && let Err(problem) = age::record(data_dir, root, created.manifest.created_at_ms)
     {
@@ -92,16 +97,21 @@ impl<'a> PendingBackup<'a> {
         max_open_files: u64,
     ) -> Result<Self, BackupError> {
         let source = Source::acquire(data_dir)?;
-        let manifest = initial_manifest(&source, repository.next_id()?)?;
+        let manifest = initial_manifest(&source, repository.next_id()?, data_dir)?;
+        let previous = repository.manifest_or_newest(None).ok().map(|previous| previous.cluster_id);
+        let other_cluster = previous.filter(|id| *id != manifest.cluster_id && !manifest.predecessor_ids.contains(id));
+        let is_suspect = repository.is_suspect() || Damage::Repository.is_noted(data_dir);
         let known = if reread { BTreeMap::new() } else { known_files(repository, &source)? };
         let files = list_state_files(&source.directory)?;
         let progress = Progress::new("backing up", files.iter().map(|file| file.bytes).sum());
         let missing_entries = source.committed.map_or(0, |committed| committed.saturating_sub(manifest.index));
-        let created = Created { manifest, added_files: 0, missing_entries };
+        let created = Created { manifest, added_files: 0, missing_entries, other_cluster };
         let mut pending = Self { repository, progress, created, remaining: Vec::new(), source: Some(source) };
         for file in files {
             let is_unchanged = |known: &&BackedUpFile| {
-                (known.bytes, known.modified_ns) == (file.bytes, file.modified_ns) && repository.has(&known.digest())
+                (known.bytes, known.modified_ns) == (file.bytes, file.modified_ns)
+                    && repository.has(&known.digest())
+                    && (!is_suspect || repository.is_intact(&known.digest()))
             };
             if let Some(known) = known.get(&file.name).filter(is_unchanged) {
                 pending.progress.skip(file.bytes);
@@ -154,14 +164,18 @@ impl<'a> PendingBackup<'a> {
 }
 
 /// Builds the manifest for a backup of `source`, with an empty file list.
-fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError> {
-    let (meta, cluster) = read_state_meta(source)?;
+fn initial_manifest(source: &Source, id: String, data_dir: &Path) -> Result<Manifest, BackupError> {
+    let (state, cluster) = open_state(source)?;
+    let meta = state.meta()?;
+    let predecessor_ids = lookup::predecessors(&state.newest())?;
     Ok(Manifest {
         format: manifest::FORMAT,
         id,
         created_at_ms: Timestamp::now().as_millisecond(),
         version: env!("CARGO_PKG_VERSION").into(),
         cluster_id: source.identity.cluster_id.clone(),
+        predecessor_ids,
+        data_dir: std::path::absolute(data_dir).ok().map(|path| path.display().to_string()),
         epoch: source.identity.epoch,
         node: source.identity.node,
         incarnation: source.identity.incarnation.clone(),
@@ -176,9 +190,8 @@ fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError
     })
 }
 
-/// Reads the apply metadata and the cluster record from the state. Fails if the state is empty or belongs to another
-/// cluster.
-fn read_state_meta(source: &Source) -> Result<(AppliedMeta, lectern_proto::internal::v1::ClusterRecord), BackupError> {
+/// Opens the state and reads its cluster record. Fails if the state is empty or belongs to another cluster.
+fn open_state(source: &Source) -> Result<(StateDb, lectern_proto::internal::v1::ClusterRecord), BackupError> {
     let no_state_error =
         || BackupError::Node("this node has no state yet; start it, and back it up when it has a leader".into());
     if !source.directory.join("CURRENT").is_file() {
@@ -188,7 +201,7 @@ fn read_state_meta(source: &Source) -> Result<(AppliedMeta, lectern_proto::inter
     let cluster = lookup::cluster(&state.newest())?;
     match cluster.cluster_id.as_str() {
         "" => Err(no_state_error()),
-        id if id == source.identity.cluster_id => Ok((state.meta()?, cluster)),
+        id if id == source.identity.cluster_id => Ok((state, cluster)),
         id => Err(BackupError::Damaged {
             what: source.directory.display().to_string(),
             why: format!("it belongs to cluster {id}, but the node belongs to cluster {}", source.identity.cluster_id),

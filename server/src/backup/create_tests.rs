@@ -8,7 +8,7 @@ use super::super::restore::{RestoreOptions, restore};
 use super::super::verify::{Selection, verify};
 use super::*;
 use crate::init::{self, Genesis};
-use crate::store::{DataDir, DataDirError, INITIAL_STATE, LogDb, StateWrite, StoppedNode, disk_space};
+use crate::store::{AppliedMeta, DataDir, DataDirError, INITIAL_STATE, LogDb, StateWrite, StoppedNode, disk_space};
 
 const PASSPHRASE: &[u8] = b"a passphrase for tests";
 /// Selects the newest backup. `accept_loss` is needed because a backup of a stopped node is never confirmed by a
@@ -155,7 +155,7 @@ fn new_backup_sorts_after_future_dated_backup() {
     repository.add_manifest(&ahead).unwrap();
     drop(repository);
     let latest = node.back_up().manifest;
-    prune(&node.repository(), PASSPHRASE, 1).unwrap();
+    prune(&node.repository(), PASSPHRASE, 1, None).unwrap();
     let repository = Repository::open(&node.repository(), PASSPHRASE, Access::Read).unwrap();
     assert_eq!(repository.backups().unwrap(), [latest.id]);
 }
@@ -326,7 +326,42 @@ fn interrupted_backup_leaves_other_backups_intact() {
     fs::write(node.repository().join("partial").join("half"), "half").unwrap();
     assert!(node.newest_is_valid());
     assert_eq!(node.back_up().manifest.files, first.manifest.files);
-    let pruned = prune(&node.repository(), PASSPHRASE, 1).unwrap();
+    let pruned = prune(&node.repository(), PASSPHRASE, 1, None).unwrap();
     assert_eq!((pruned.backups.len(), pruned.files), (1, 1));
     assert!(node.newest_is_valid());
+}
+
+#[test]
+fn restore_asks_which_cluster() {
+    let real = Fixture::new(1);
+    let backup = real.back_up().manifest;
+    let empty = Fixture::new(1);
+    let created = create(&empty.node(), &real.repository(), PASSPHRASE, false).unwrap();
+    assert_eq!(created.other_cluster.as_ref(), Some(&real.cluster_id));
+    let restore = |backup| {
+        let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
+        let options = RestoreOptions { backup, accept_loss: true };
+        restore(&real.repository(), PASSPHRASE, options, &real.temp.path().join("restored"), member)
+    };
+    assert!(matches!(restore(None), Err(BackupError::SeveralClusters(list)) if list.contains(&backup.id)));
+    assert_eq!(restore(Some(&backup.id)).unwrap().manifest.cluster_id, real.cluster_id);
+}
+
+#[test]
+fn next_backup_replaces_damaged_files() {
+    let node = Fixture::new(1);
+    age::record(&node.node(), &node.repository(), node.back_up().manifest.created_at_ms).unwrap();
+    for folder in fs::read_dir(node.repository().join("objects")).unwrap() {
+        for object in fs::read_dir(folder.unwrap().path()).unwrap() {
+            fs::write(object.unwrap().path(), "damaged").unwrap();
+        }
+    }
+    let is_intact = || {
+        let results = verify(&node.repository(), PASSPHRASE, Selection::All, node.temp.path()).unwrap();
+        results.iter().all(|result| result.outcome.is_ok())
+    };
+    let is_reported = || age::last(&node.node()).unwrap().is_damaged;
+    assert!(!is_intact() && is_reported());
+    node.back_up();
+    assert!(!is_reported() && is_intact(), "the earlier backup is repaired too");
 }

@@ -95,6 +95,12 @@ pub enum BackupError {
         /// The reason the backup may be incomplete.
         why: String,
     },
+    /// The repository holds unrelated clusters, so its newest backup may be of the wrong one. Lists the clusters.
+    #[error("this repository holds several clusters. Choose one with --backup ID. Their newest backups are:\n{0}")]
+    SeveralClusters(String),
+    /// The backups of a cluster can't be dropped.
+    #[error("--drop-cluster needs one of several clusters in the repository, so nothing was deleted. It holds:\n{0}")]
+    CannotDropCluster(String),
     /// The repository has no backup yet.
     #[error("there are no backups in {} yet", .0.display())]
     NoBackups(PathBuf),

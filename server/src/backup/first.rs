@@ -26,6 +26,11 @@ pub(crate) fn ensure_repository(root: &Path, passphrase_file: &Path) -> Result<(
     Ok(())
 }
 
+/// Returns true if there are backups in `root`.
+pub(crate) fn has_backups(root: &Path) -> bool {
+    Repository::has_backups(root)
+}
+
 /// Creates the node's first backup. Does nothing if the node has a record of an earlier backup and the repository isn't
 /// empty.
 pub(crate) fn ensure_backup(data_dir: &Path, root: &Path, passphrase_file: &Path) -> Result<(), CliError> {

@@ -18,6 +18,12 @@ pub(super) struct Manifest {
     /// The version of the program that created the backup.
     pub(super) version: String,
     pub(super) cluster_id: String,
+    /// The clusters that this one was restored from. Empty in backups from before release 0.4.0.
+    #[serde(default)]
+    pub(super) predecessor_ids: Vec<String>,
+    /// The node's data directory, where a verification leaves its result.
+    #[serde(default)]
+    pub(super) data_dir: Option<String>,
     pub(super) epoch: u64,
     pub(super) node: u64,
     /// Identifies the disk of the node that was backed up.
@@ -129,6 +135,8 @@ pub(super) mod tests {
             created_at_ms: 1_790_000_000_000,
             version: "0.1.0".into(),
             cluster_id: "C".into(),
+            predecessor_ids: Vec::new(),
+            data_dir: None,
             epoch: 1,
             node: 2,
             incarnation: "I".into(),

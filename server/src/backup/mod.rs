@@ -9,6 +9,7 @@
 //! <repository>/lock                 held by who writes, shared by who reads
 //! <repository>/objects/ab/abcd…     a file's content, sealed, under a name that says nothing about it
 //! <repository>/backups/<id>         a manifest, sealed: which files, of which cluster, at which entry
+//! <repository>/damaged              a read has found a damaged object, so the next backup checks what it reuses
 //! <repository>/partial/             what is being written
 //! ```
 //!
@@ -25,7 +26,8 @@
 //! Invariants:
 //! * The manifest is written last and atomically, after all its files are durable, so there are no partial backups.
 //!   Files left by an interrupted backup are reused by the next backup or deleted by `prune`.
-//! * Nothing in the repository is ever overwritten.
+//! * Nothing in the repository is ever overwritten, except a damaged file by its intact content.
+//! * One cluster's backups never replace those of an unrelated cluster (`lineage.rs`).
 //! * A backup holds the state as of one specific log entry. The manifest names that entry, using the index stored in
 //!   the checkpoint itself.
 //! * Data read from the repository is trusted only after its authentication tag and digest are checked.
@@ -39,6 +41,7 @@ mod encrypt;
 mod error;
 pub(crate) mod first;
 mod keys;
+mod lineage;
 mod manifest;
 mod progress;
 mod prune;

@@ -12,7 +12,7 @@ use super::encrypt::{self, ContentInfo, EncryptError};
 use super::error::io_error;
 use super::keys::{Keys, WrappedKey};
 use super::manifest::Manifest;
-use crate::store::{disk_space, sync_dir};
+use crate::store::{SET_ASIDE, disk_space, sync_dir};
 
 const FORMAT: u32 = 1;
 const HEADER_FILE: &str = "repository.json";
@@ -20,6 +20,7 @@ const LOCK: &str = "lock";
 const OBJECTS: &str = "objects";
 const BACKUPS: &str = "backups";
 const PARTIAL: &str = "partial";
+const DAMAGED: &str = "damaged";
 /// The disk space to leave free. On a small disk, only a tenth of the disk is left free. A node may be using the same
 /// disk, and a node stops if it cannot write.
 const MIN_FREE_BYTES: u64 = 1 << 30;
@@ -143,13 +144,13 @@ impl Repository {
         require_free_space(&self.root, bytes, FREE_SPACE_ADVICE)
     }
 
-    /// Stores a file's content, unless the repository already has it. The content is durable once [`Repository::sync`]
-    /// returns.
+    /// Stores a file's content, unless the repository has an intact copy. The content is durable once
+    /// [`Repository::sync`] returns.
     pub(super) fn store(&self, from: &mut impl Read) -> Result<Stored, BackupError> {
         let partial = self.root.join(PARTIAL).join(ulid::Ulid::generate().to_string());
         let content = self.write_encrypted(&partial, OBJECT_PURPOSE, from)?;
         let path = self.object_path(&content.digest);
-        if path.exists() {
+        if path.exists() && self.is_intact(&content.digest) {
             fs::remove_file(&partial).map_err(io_error("delete", &partial))?;
             return Ok(Stored { content, added_bytes: 0 });
         }
@@ -162,6 +163,27 @@ impl Repository {
     /// Returns true if the repository has an object with this digest.
     pub(super) fn has(&self, digest: &blake3::Hash) -> bool {
         self.object_path(digest).is_file()
+    }
+
+    /// Returns true if the object with this digest can be read back.
+    pub(super) fn is_intact(&self, digest: &blake3::Hash) -> bool {
+        self.read_object(digest, "", &mut io::sink()).is_ok()
+    }
+
+    /// Returns true if a read has found a damaged object since the last backup.
+    pub(super) fn is_suspect(&self) -> bool {
+        self.root.join(DAMAGED).exists()
+    }
+
+    /// Sets the result of [`Repository::is_suspect`]. Does nothing if the repository is read-only.
+    pub(super) fn set_suspect(&self, is_suspect: bool) {
+        let path = self.root.join(DAMAGED);
+        let _ignored = if is_suspect { fs::write(path, "") } else { fs::remove_file(path) };
+    }
+
+    /// Returns true if `root` has at least one backup. Needs no passphrase.
+    pub(super) fn has_backups(root: &Path) -> bool {
+        fs::read_dir(root.join(BACKUPS)).is_ok_and(|mut backups| backups.next().is_some())
     }
 
     /// Syncs the object directories. The object files were already synced when they were written.
@@ -346,7 +368,9 @@ pub(super) fn require_empty(dir: &Path) -> Result<(), BackupError> {
         Err(source) => return Err(io_error("read", dir)(source)),
     };
     for entry in entries {
-        if entry.map_err(io_error("read", dir))?.file_name() != "lost+found" {
+        let name = entry.map_err(io_error("read", dir))?.file_name();
+        let is_left_by_set_aside = name == SET_ASIDE || (name == "LOCK" && dir.join(SET_ASIDE).exists());
+        if name != "lost+found" && !is_left_by_set_aside {
             return Err(BackupError::NotEmpty(dir.to_path_buf()));
         }
     }

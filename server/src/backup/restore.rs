@@ -16,6 +16,7 @@ use lectern_raft::eraftpb::ConfState;
 use lectern_raft::{Identity, encode_conf_state};
 
 use super::BackupError;
+use super::lineage::Lineage;
 use super::manifest::Manifest;
 use super::repository::{Access, Repository, create_private_dir, require_empty, require_free_space};
 use super::verify;
@@ -59,6 +60,12 @@ pub(super) fn restore(
     require_empty(data_dir)?;
     let repository = Repository::open(root, passphrase, Access::Read)?;
     let manifest = repository.manifest_or_newest(options.backup)?;
+    if options.backup.is_none() {
+        let lineages = Lineage::all(&repository)?;
+        if lineages.len() > 1 {
+            return Err(BackupError::SeveralClusters(Lineage::describe(&lineages)));
+        }
+    }
     if !options.accept_loss {
         require_no_data_loss(&repository, &manifest)?;
     }
@@ -107,8 +114,10 @@ fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<
                     return loss_error(format!("backup {id} has more data: it ends at {more}, and this one at {less}"));
                 }
             }
-            // Backup `id` is newer, but is damaged or from another cluster. We can't tell whether it has more data than
-            // the backup being restored.
+            // An unrelated cluster has none of this cluster's data. Manifests without a data directory are from a
+            // release that didn't record predecessors either.
+            Ok(other) if other.data_dir.is_some() && !other.predecessor_ids.contains(&manifest.cluster_id) => {}
+            // Backup `id` is newer, but is damaged or may continue this cluster. We can't tell whether it has more data.
             _ if id > manifest.id => return loss_error(format!("backup {id} is newer")),
             _ => {}
         }

@@ -7,6 +7,7 @@ use lectern_lms::{ALL_TABLES, Order, Store, lookup};
 use tempfile::TempDir;
 
 use super::BackupError;
+use super::age::{self, Damage};
 use super::error::io_error;
 use super::manifest::Manifest;
 use super::progress::Progress;
@@ -67,7 +68,10 @@ pub(super) fn verify(
     require_free_space(scratch, largest.unwrap_or_default(), "name a directory with more space: --scratch DIR")?;
     let scratch = scratch::create(scratch).map_err(io_error("write to", scratch))?;
     let check = |id: String| {
-        let outcome = repository.manifest(&id).and_then(|manifest| verify_one(&repository, manifest, scratch.path()));
+        let outcome = repository
+            .manifest(&id)
+            .inspect_err(|_| note_unreadable(&repository, &id))
+            .and_then(|manifest| verify_one(&repository, manifest, scratch.path()));
         VerifyResult { id, outcome }
     };
     Ok(ids.into_iter().map(check).collect())
@@ -76,9 +80,30 @@ pub(super) fn verify(
 fn verify_one(repository: &Repository, manifest: Manifest, scratch: &Path) -> Result<Verified, BackupError> {
     let temp = TempDir::new_in(scratch).map_err(io_error("write to", scratch))?;
     extract(repository, &manifest, temp.path(), "verifying")?;
-    let state = open_extracted(&manifest, temp.path())?;
-    let rows = read_all(&state)?;
-    Ok(Verified { manifest, rows })
+    let rows = open_extracted(&manifest, temp.path()).and_then(|state| read_all(&state));
+    note(&manifest, Damage::Repository, false);
+    note(&manifest, Damage::Content, rows.is_err());
+    Ok(Verified { rows: rows?, manifest })
+}
+
+/// Leaves a result where the node reports it, if the node is on this machine and this is its last backup.
+fn note(manifest: &Manifest, damage: Damage, is_damaged: bool) {
+    if let Some(data_dir) = manifest.data_dir.as_deref().map(Path::new)
+        && age::last(data_dir).is_some_and(|last| last.at_ms == manifest.created_at_ms)
+    {
+        damage.set(data_dir, is_damaged);
+    }
+}
+
+/// Reports that the manifest `id` can't be read, if it is the newest. The backup before it names the node.
+fn note_unreadable(repository: &Repository, id: &str) {
+    if let [.., before, newest] = &repository.backups().unwrap_or_default()[..]
+        && newest == id
+        && let Ok(Manifest { data_dir: Some(data_dir), created_at_ms, .. }) = repository.manifest(before)
+        && age::last(Path::new(&data_dir)).is_some_and(|last| last.at_ms > created_at_ms)
+    {
+        Damage::Repository.set(Path::new(&data_dir), true);
+    }
 }
 
 /// Decrypts a backup's files into an existing, empty directory. Checks and syncs each file.
@@ -92,7 +117,13 @@ pub(super) fn extract(
     for listed in &manifest.files {
         let path = directory.join(&listed.name);
         let file = private_file_options().create_new(true).open(&path).map_err(io_error("write", &path))?;
-        repository.read_object(&listed.digest(), &listed.name, &mut progress.wrap_writer(&file))?;
+        let read = repository.read_object(&listed.digest(), &listed.name, &mut progress.wrap_writer(&file));
+        // The error may also come from writing the copy.
+        if read.is_err() && !repository.is_intact(&listed.digest()) {
+            repository.set_suspect(true);
+            note(manifest, Damage::Repository, true);
+        }
+        read?;
         file.sync_all().map_err(io_error("sync", &path))?;
         if fs::metadata(&path).map_err(io_error("read", &path))?.len() != listed.bytes {
             let what = format!("the manifest of backup {}", manifest.id);

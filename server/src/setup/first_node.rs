@@ -31,6 +31,9 @@ pub(crate) struct Setup {
     /// The folder for nightly backups, best on another disk [default: /var/backups/lectern]
     #[arg(long, value_name = "DIR", value_parser = parse_backup_dir)]
     backup_to: Option<PathBuf>,
+    /// Create an empty cluster, although this machine has an earlier cluster's server.toml or backups
+    #[arg(long)]
+    new_cluster: bool,
     #[command(flatten)]
     options: Options,
 }
@@ -93,6 +96,26 @@ impl Setup {
             }
             None => Ok(()),
         }
+    }
+
+    /// Refuses to create a cluster on a machine that has probably lost its data.
+    fn require_new_machine(&self) -> Result<(), CliError> {
+        let Machine { config_file, data_dir, .. } = self.machine();
+        let evidence = match self.repository().filter(|repository| first::has_backups(repository)) {
+            _ if self.new_cluster => return Ok(()),
+            Some(repository) => format!("{} holds a cluster's backups", repository.display()),
+            None if config_file.exists() => format!("{} is left from a node", config_file.display()),
+            None => return Ok(()),
+        };
+        Err(format!(
+            "{evidence}, but {} holds no node, so no cluster was created.\n\
+             If its disk is not mounted, mount it.\n\
+             If other nodes are left, use `lectern-server join`; `lectern-monitor add node HOST` there prints it.\n\
+             If none is left, run `lectern-server restore`, and then this command again.\n\
+             To start again with an empty cluster, add --new-cluster.",
+            data_dir.display()
+        )
+        .into())
     }
 
     fn create_cluster(machine: &Machine<'_>) -> Result<Identity, CliError> {
@@ -194,6 +217,9 @@ impl Installer for Setup {
 
     fn plan(&self) -> Result<Plan, CliError> {
         let mut plan = self.machine().plan()?;
+        if self.machine().data_dir.join("log").try_exists().is_ok_and(|exists| !exists) {
+            self.require_new_machine()?;
+        }
         if let Some(repository) = self.repository() {
             self.check_repository(&repository)?;
             // Don't create the folder if its path comes only from `backup.env`. The service's user can edit that file,
@@ -214,7 +240,10 @@ impl Installer for Setup {
     fn write(&self) -> Result<(), CliError> {
         let machine = self.machine();
         let identity = match machine.stored()? {
-            Stored::Nothing => Some(Self::create_cluster(&machine)?),
+            Stored::Nothing => {
+                self.require_new_machine()?;
+                Some(Self::create_cluster(&machine)?)
+            }
             Stored::Stopped(identity) => Some(identity),
             Stored::Running => None,
         };

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use super::{Machine, Options, Stored, block_on};
 use crate::join::{self, Invitation};
+use crate::store::DataDir;
 use crate::subcommand::{CliError, UsageError, print_line};
 
 pub(crate) struct JoinMachine {
@@ -40,7 +41,8 @@ impl JoinMachine {
             return Ok(());
         }
         Err(format!(
-            "this machine is node {node} of another cluster, {cluster_id}; to give that node up, stop it and empty {}",
+            "this machine is node {node} of another cluster, {cluster_id}; to give that node up, stop it and run \
+             `lectern-server set-aside --data {}`",
             self.machine().data_dir.display()
         )
         .into())
@@ -60,7 +62,18 @@ impl Installer for JoinMachine {
         let machine = self.machine();
         let identity = match machine.stored()? {
             Stored::Running => return machine.installed().and_then(|it| self.require_cluster(&it.cluster_id, it.node)),
-            Stored::Stopped(identity) => identity,
+            Stored::Stopped(identity) => {
+                if DataDir::lock(&machine.data_dir)?.divergence_marker().exists() {
+                    return Err(format!(
+                        "this machine holds node {}, which can't run any more; first keep its data with \
+                         `lectern-server set-aside --data {}`",
+                        identity.node,
+                        machine.data_dir.display()
+                    )
+                    .into());
+                }
+                identity
+            }
             Stored::Nothing => {
                 // Skip host names that no longer resolve, so that they don't prevent joining through the other nodes.
                 let mut contacts = self.token.contacts.clone();
@@ -93,7 +106,8 @@ impl Installer for JoinMachine {
             json!({"cluster_id": node.cluster_id, "node": node.node, "started": is_started}).to_string()
         } else {
             format!(
-                "This is node {} of cluster {}.\n`sudo lectern-monitor members` shows when it votes.",
+                "This is node {} of cluster {}.\n`sudo lectern-monitor members` shows when it votes.\n\
+                 `sudo lectern-monitor address` prints the address for new users, with all nodes.",
                 node.node, node.cluster_id
             )
         })

@@ -44,9 +44,13 @@ pub(crate) struct Options {
     /// The IP address to listen on [default: all]
     #[arg(long, value_name = "IP")]
     listen: Option<IpAddr>,
-    /// The port for clients; other nodes use the next one, and metrics the one after [default: 7600]
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1_024..=65_533))]
+    /// The port for clients; other nodes use the next one, and metrics the one after. With a port below 1024, such as
+    /// 443, they use 7601 and 7602 [default: 7600]
+    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_533))]
     port: Option<u16>,
+    /// The name at which other nodes replicate to this one, such as its name in a private network [default: --host]
+    #[arg(long, value_name = "NAME", value_parser = parse_host)]
+    peer_host: Option<String>,
     /// Trust this machine's clock although no time server sets it
     #[arg(long)]
     trust_clock: bool,
@@ -142,7 +146,7 @@ impl<'a> Machine<'a> {
             )
             .into());
         }
-        let Options { listen, port, trust_clock, .. } = self.options;
+        let Options { listen, port, peer_host, trust_clock, .. } = self.options;
         let split =
             |address: &str| address.rsplit_once(':').map(|(host, port)| (host.to_ascii_lowercase(), port.to_owned()));
         let parts = |address: &str| split(address).unwrap_or_default();
@@ -150,6 +154,7 @@ impl<'a> Machine<'a> {
             ("--host", parts(found.client_address()).0 != parts(wanted.client_address()).0),
             ("--port", port.is_some() && parts(&found.client_listen).1 != parts(&wanted.client_listen).1),
             ("--listen", listen.is_some() && parts(&found.client_listen).0 != parts(&wanted.client_listen).0),
+            ("--peer-host", peer_host.is_some() && parts(found.peer_address()).0 != parts(wanted.peer_address()).0),
             ("--trust-clock", *trust_clock && !found.trust_clock),
         ];
         match differences.into_iter().find(|(_, differs)| *differs) {
@@ -166,15 +171,17 @@ impl<'a> Machine<'a> {
         let listen = self.options.listen.unwrap_or_else(|| any_address(self.host));
         let local = if listen.is_loopback() { listen } else { Ipv4Addr::LOCALHOST.into() };
         let port = self.options.port.unwrap_or(DEFAULT_PORT);
+        let base = if port < 1_024 { DEFAULT_PORT } else { port };
+        let peer_host = self.options.peer_host.as_deref().unwrap_or(self.host);
         let tls = |name: &str| toml_string(self.tls_dir.join(name).display());
         [
             "# `lectern-server run --help` describes every key. Restart the node after a change.".to_owned(),
             format!("data_dir = {}", toml_string(self.data_dir.display())),
             format!("client_listen = \"{}\"", SocketAddr::new(listen, port)),
             format!("client_advertise = \"{}\"", host_and_port(self.host, port)),
-            format!("peer_listen = \"{}\"", SocketAddr::new(listen, port + 1)),
-            format!("peer_advertise = \"{}\"", host_and_port(self.host, port + 1)),
-            format!("metrics_listen = \"{}\"", SocketAddr::new(local, port + 2)),
+            format!("peer_listen = \"{}\"", SocketAddr::new(listen, base + 1)),
+            format!("peer_advertise = \"{}\"", host_and_port(peer_host, base + 1)),
+            format!("metrics_listen = \"{}\"", SocketAddr::new(local, base + 2)),
             format!("trust_clock = {}", self.options.trust_clock),
             "\n[tls]".to_owned(),
             format!("cert = {}", tls("node.pem")),
@@ -224,7 +231,8 @@ impl Installed {
     fn wait_until(&self, condition: impl Fn(&GetStatusResponse) -> bool) -> Result<bool, CliError> {
         let mut local = self.config.check()?.client;
         if local.ip().is_unspecified() {
-            local.set_ip(if local.is_ipv4() {
+            // A container may listen on both families, and yet have no IPv6 loopback address.
+            local.set_ip(if local.is_ipv4() || TcpListener::bind("[::1]:0").is_err() {
                 Ipv4Addr::LOCALHOST.into()
             } else {
                 std::net::Ipv6Addr::LOCALHOST.into()

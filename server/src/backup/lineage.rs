@@ -1,0 +1,88 @@
+//! Tells the clusters in a repository apart.
+//!
+//! A restore gives a cluster a new id, so the backups of one installation can have several ids. Together they form a
+//! *lineage*. A cluster that is still backed up after a copy of it was restored, as in a drill, keeps its own lineage.
+
+use super::BackupError;
+use super::manifest::Manifest;
+use super::repository::Repository;
+
+/// The backups of one cluster and of the clusters that it has replaced.
+pub(super) struct Lineage {
+    /// The backups, newest first. Never empty.
+    pub(super) backups: Vec<Manifest>,
+}
+
+impl Lineage {
+    /// Returns the repository's lineages, the one with the newest backup first. Skips damaged manifests.
+    pub(super) fn all(repository: &Repository) -> Result<Vec<Self>, BackupError> {
+        let mut manifests = Vec::new();
+        for id in repository.backups()? {
+            match repository.manifest(&id) {
+                Ok(manifest) => manifests.push(manifest),
+                Err(BackupError::Damaged { .. }) => {}
+                Err(problem) => return Err(problem),
+            }
+        }
+        Ok(Self::group(manifests))
+    }
+
+    /// Groups backups, which must be ordered oldest first.
+    fn group(mut older: Vec<Manifest>) -> Vec<Self> {
+        let mut lineages: Vec<Self> = Vec::new();
+        while let Some(backup) = older.pop() {
+            let replaces_it = |lineage: &Self| {
+                lineage.newest().predecessor_ids.contains(&backup.cluster_id)
+                    && !older.iter().any(|earlier| lineage.includes(&earlier.cluster_id))
+            };
+            let own = lineages.iter().position(|lineage| lineage.includes(&backup.cluster_id));
+            match own.or_else(|| lineages.iter().position(replaces_it)) {
+                Some(position) => lineages[position].backups.push(backup),
+                None => lineages.push(Self { backups: vec![backup] }),
+            }
+        }
+        lineages
+    }
+
+    pub(super) fn newest(&self) -> &Manifest {
+        &self.backups[0]
+    }
+
+    pub(super) fn includes(&self, cluster_id: &str) -> bool {
+        self.backups.iter().any(|backup| backup.cluster_id == cluster_id)
+    }
+
+    /// Describes each lineage on a line of its own, so that an operator can choose.
+    pub(super) fn describe(lineages: &[Self]) -> String {
+        let line = |lineage: &Self| {
+            let Manifest { id, cluster_id, index, created_at_ms, .. } = lineage.newest();
+            let made = super::cli::format_time(*created_at_ms);
+            format!("  cluster {cluster_id}: backup {id}, made {made}, with {index} entries")
+        };
+        lineages.iter().map(line).collect::<Vec<_>>().join("\n")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::manifest::tests::sample;
+    use super::*;
+
+    /// Each letter is a backup of that cluster. B was restored from A.
+    fn group(clusters: &str) -> Vec<String> {
+        let backup = |cluster: char| Manifest {
+            cluster_id: cluster.into(),
+            predecessor_ids: if cluster == 'B' { vec!["A".into()] } else { Vec::new() },
+            ..sample("id")
+        };
+        let letters = |lineage: Lineage| lineage.backups.into_iter().map(|backup| backup.cluster_id).collect();
+        Lineage::group(clusters.chars().map(backup).collect()).into_iter().map(letters).collect()
+    }
+
+    #[test]
+    fn only_a_restored_cluster_continues_a_lineage() {
+        assert_eq!(group("AAEE"), ["EE", "AA"]);
+        assert_eq!(group("AAEBB"), ["BBAA", "E"]);
+        assert_eq!(group("ABAB"), ["BB", "AA"], "both clusters are alive");
+    }
+}
