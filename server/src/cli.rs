@@ -84,6 +84,9 @@ enum Command {
     /// Recover the cluster from this stopped node, if a majority is permanently lost
     #[command(long_about = help::RECOVER)]
     Recover(Recover),
+    /// Keep a stopped node's data in a subfolder, so that the machine can join again
+    #[command(long_about = help::SET_ASIDE)]
+    SetAside(SetAside),
     /// Check a configuration
     #[command(after_long_help = help::KEYS)]
     CheckConfig(CheckConfig),
@@ -179,7 +182,7 @@ struct Join {
         long,
         value_name = "TOKEN",
         requires = "contact",
-        conflicts_with_all = ["host", "listen", "port", "trust_clock", "json", "dry_run", "no_start", "root"],
+        conflicts_with_all = ["host", "peer_host", "listen", "port", "trust_clock", "json", "dry_run", "no_start", "root"],
         help_heading = OWN_CONFIG
     )]
     token: Option<String>,
@@ -211,6 +214,13 @@ struct Recover {
 }
 
 #[derive(Debug, Args)]
+struct SetAside {
+    /// The stopped node's data directory
+    #[arg(long, value_name = "DIR")]
+    data: PathBuf,
+}
+
+#[derive(Debug, Args)]
 struct CheckConfig {
     /// The server.toml to check
     #[arg(long, value_name = "FILE", default_value = "server.toml")]
@@ -223,6 +233,8 @@ pub fn exit_code(problem: &CliError) -> u8 {
         2
     } else if problem.is::<UnconfirmedBackup>() {
         3
+    } else if problem.downcast_ref().is_some_and(node::StartError::is_permanent) {
+        fatal::permanent_exit_code()
     } else {
         1
     }
@@ -237,6 +249,7 @@ impl Cli {
             Command::Run(run) => run.run(),
             Command::Join(join) => join.run(),
             Command::Recover(recover) => recover.run(),
+            Command::SetAside(set_aside) => set_aside.run(),
             Command::CheckConfig(check) => {
                 let config = Config::load(&check.config)?;
                 config.prepare()?;
@@ -342,13 +355,27 @@ impl Recover {
                 if !self.yes && !confirm_recovery(survivor.identity().node)? {
                     return Err("nothing was changed".into());
                 }
+                print_line(&format!("A copy from before the recovery is in {}.", survivor.keep_copy()?.display()))?;
             }
         }
         let identity = survivor.recover()?;
         print_line(&format!(
-            "Node {} is now the whole cluster, at epoch {}. Start it. Then empty the data directories of all other \
+            "Node {} is now the whole cluster, at epoch {}. Start it. Then run `lectern-server set-aside` on all other \
              nodes, and let each join again. To see how: `lectern-server join --help`",
             identity.node, identity.epoch
+        ))
+    }
+}
+
+impl SetAside {
+    fn run(self) -> Result<(), CliError> {
+        if !DataDir::can_move_aside(&self.data) {
+            return Err(format!("{} holds no node, so nothing was changed", self.data.display()).into());
+        }
+        let kept = DataDir::lock(&self.data)?.move_aside()?;
+        print_line(&format!(
+            "The node's data is now in {}.\nTo join again, run `lectern-monitor add node HOST` on a node of the cluster.",
+            kept.display()
         ))
     }
 }
@@ -438,6 +465,8 @@ async fn serve(config: &Config, prepared: Prepared) -> Result<(), CliError> {
     // Install the signal handlers first, so that a signal during startup is not lost.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
+    // SIGHUP reloads the certificates, so it must not end a node that has not loaded them yet.
+    let _hangup = config.tls.as_ref().map(|_| signal(SignalKind::hangup())).transpose()?;
     let peer_listener = bind("peer_listen", addresses.peer).await?;
     let client_listener = bind("client_listen", addresses.client).await?;
     let metrics_endpoint = match addresses.metrics {

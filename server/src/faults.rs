@@ -26,6 +26,8 @@ pub(crate) static MAX_FEATURE_LEVEL: Fault = Fault::new("LECTERN_FAULT_MAX_FEATU
 /// Aborts the process when it reaches a failpoint for the N-th time, as if it had been killed there. The value is
 /// `POINT` or `POINT:N`, where `POINT` is the code of a [`Failpoint`].
 static DIE_AT: Fault = Fault::new("LECTERN_FAULT_DIE_AT");
+/// Makes a query panic if its method's name contains this text, and an entry if its bytes do.
+static PANIC_AT: Fault = Fault::new("LECTERN_FAULT_PANIC_AT");
 
 /// A fault controlled by one environment variable.
 pub(crate) struct Fault {
@@ -81,6 +83,12 @@ pub(crate) fn point(point: Failpoint) {
     if code == point.code() && HITS.fetch_add(1, Ordering::Relaxed) + 1 >= times.parse().unwrap_or(1) {
         fatal::abort(&format!("it was told to die {} (LECTERN_FAULT_DIE_AT)", point.name()));
     }
+}
+
+/// Panics if `subject` contains the text of the `PANIC_AT` fault.
+pub(crate) fn panic_at(subject: &[u8]) {
+    let Some(text) = PANIC_AT.current() else { return };
+    assert!(!subject.windows(text.len()).any(|part| part == text.as_bytes()), "LECTERN_FAULT_PANIC_AT");
 }
 
 /// Returns the state hash to report. Flips one bit if the `STATE_HASH` fault is on.

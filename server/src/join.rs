@@ -244,9 +244,10 @@ async fn request_join(
 async fn call_join(contact: &str, token: &JoinTokenText, request: &JoinRequest) -> Result<JoinResponse, Status> {
     let trust = token.authority.map_or(Trust::Loopback, Trust::Fingerprint);
     let connector = match ProgramTls::new(&trust, None) {
-        Some(tls) => Connector::tls(move || tls.config()),
+        Some(tls) => Connector::tls(move || tls.config()).without_proxy(),
         None => Connector::plaintext(),
     };
+    connector.resolve(contact).await;
     let unreachable = |error: tonic::transport::Error| peer::error_to_status(&error, Code::Unavailable);
     let endpoint = Endpoint::from_shared(format!("http://{contact}")).map_err(unreachable)?;
     let endpoint = endpoint.connect_timeout(CONNECT_DEADLINE).timeout(CALL_DEADLINE);

@@ -4,7 +4,7 @@
 //! The log and the state are separate databases. A marker in the log prevents the node from starting until both are
 //! updated. An interrupted recovery is completed by running the recovery again.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use lectern_lms::lookup;
@@ -69,6 +69,11 @@ impl Survivor {
             Err(OpenError::RecoveryUnfinished(_)) => Ok(None),
             Err(error) => Err(error.into()),
         }
+    }
+
+    /// Keeps a copy of the node as it is before the recovery, and returns the copy's path.
+    pub fn keep_copy(&self) -> Result<PathBuf, RecoverError> {
+        Ok(self.disk.data.copy_aside(&self.disk.log, &self.state).map_err(DiskProblem::from)?)
     }
 
     /// Makes this node the cluster's only member, and returns its new identity.

@@ -117,7 +117,7 @@ fn node_notifies_systemd_on_start_and_stop() {
 /// The failed read triggers a disk check. No other node has a copy of the data, so the operator is told to keep the
 /// data directory.
 #[test]
-fn single_node_stops_when_it_reads_corrupt_data() {
+fn single_node_refuses_only_the_corrupt_file() {
     let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let essay = class.cluster.path("essay");
@@ -142,17 +142,12 @@ fn single_node_stops_when_it_reads_corrupt_data() {
     }
     assert!(class.cluster.is_running(1));
     let folder = class.cluster.path("fetched");
-    let fetch = ["submission", "fetch", "cs101/hw1", "--timeout", "5s", "--dir", folder.to_str().expect("UTF-8")];
-    assert_ne!(class.student.run(&fetch).code, 0, "fetching corrupt data fails");
-    wait::until("the node to stop", TIMEOUT, || (!class.cluster.is_running(1)).then_some(()));
-    let log = class.cluster.log(1);
-    assert!(log.contains("this node read damaged data"), "{log}");
-    let last = log
-        .lines()
-        .rfind(|line| line.starts_with("lectern-server stops"))
-        .expect("the log gives the reason for stopping");
-    assert!(last.contains("No other node has a copy: keep the data directory"), "{last}");
-    assert!(!last.contains("remove"), "{last}");
+    let fetch = ["submission", "fetch", "cs101/hw1", "--dir", folder.to_str().expect("UTF-8")];
+    let refused = class.student.run(&fetch);
+    assert!(refused.code != 0 && format!("{refused:?}").contains("copy of this file is damaged"), "{refused:?}");
+    class.cluster.await_doctor("is damaged on the disk");
+    assert!(class.cluster.log(1).contains("No other node has a copy: keep the data directory"));
+    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "more work").ok();
 }
 
 #[test]

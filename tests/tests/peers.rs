@@ -232,39 +232,6 @@ fn duplicate_node_process_is_refused() {
     class.cluster.assert_none_stopped();
 }
 
-/// The restored node has lost log entries that it had acknowledged.
-#[test]
-fn node_restored_from_stale_copy_is_refused() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
-    class.cluster.await_caught_up();
-    class.cluster.kill(3);
-    let old = class.cluster.path("old");
-    copy(&class.cluster.data_dir(3), &old);
-    class.cluster.start_node(3);
-    // Node 3 reports its log position to its peers twice a second, or less often if the machine is busy. Keep writing
-    // long enough for a report to arrive.
-    let (begun, mut rounds) = (Instant::now(), 0);
-    while rounds < 10 || begun.elapsed() < Duration::from_secs(3) {
-        class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
-        class.cluster.await_caught_up();
-        rounds += 1;
-    }
-    class.cluster.kill(3);
-    std::fs::remove_dir_all(class.cluster.data_dir(3)).expect("the data directory exists");
-    copy(&old, &class.cluster.data_dir(3));
-    class.cluster.start_node(3);
-    for node in [1, 2] {
-        await_line(&class.cluster, node, &["node 3 comes back with a log that ends at entry", "let it join again"]);
-    }
-    await_line(&class.cluster, 3, &["cannot connect to a peer", "restored from an old copy"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "two are enough").ok();
-    // The restored node doesn't count towards a majority, so writes fail once node 1 is down.
-    class.cluster.kill(1);
-    let alone = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-", "--timeout", "3s"], "too few");
-    assert_ne!(alone.code, 0, "{}", alone.stdout);
-}
-
 /// Opens snapshot streams on a separate connection and never sends anything. Reconnects whenever the node closes the
 /// streams.
 async fn open_silent_streams(address: String) {

@@ -119,8 +119,27 @@ fn node_stops_if_a_state_table_is_corrupt() {
 }
 
 #[test]
-fn node_stops_if_a_blob_file_is_corrupt() {
-    assert_corruption_detected("state", ".blob");
+fn only_node_continues_with_a_damaged_upload() {
+    let mut class = scrubbing_class();
+    let path = largest_file(&class.cluster.data_dir(1).join("state"), ".blob");
+    flip_bit(&path);
+    let finding = format!("On node 1, {} is damaged", path.display());
+    class.cluster.await_doctor(&finding);
+    // No scrub is due after this restart, so the node must remember the damage.
+    class.cluster.extra_config.clear();
+    class.cluster.terminate(1);
+    class.cluster.start_all();
+    class.cluster.await_doctor(&finding);
+    // Applying this upload asks whether the damaged chunk exists.
+    let essay = class.cluster.path("essay");
+    class.another_student("grace").run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
+
+    class.cluster.terminate(1);
+    flip_bit(&path);
+    class.cluster.start_all();
+    wait::until("the repair to be noticed", TIMEOUT, || {
+        (class.cluster.status()["nodes"][0]["notice"] == "").then_some(())
+    });
 }
 
 #[test]

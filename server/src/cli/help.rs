@@ -26,6 +26,9 @@ people connect to, and the first administrator's one-time code.
 You can repeat the command: it only writes what is missing. It also sets up a node that `lectern-server restore` has \
 written to /var/lib/lectern. With --backup-to, it sets up backups on any node, or moves them.
 
+If the machine has a server.toml or backups but no data, its disk was probably lost. The command then creates no \
+cluster: use `join` or `restore`.
+
 To add machines, run `sudo lectern-monitor add` on a node.";
 
 pub(super) const JOIN_USAGE: &str = "lectern-server join [OPTIONS] <TOKEN> --host <NAME>
@@ -62,11 +65,22 @@ First try to bring the other nodes back: then nothing is lost. If you can't:
      ends. Type nothing yet.
   2. Choose the node whose log ends at the highest term. If several do, choose
      the highest entry. Recover only this node. It becomes the whole cluster.
-  3. Start it, empty the data directories of all other nodes, and let each join
-     again.
+  3. Start it. On all other nodes, run `lectern-server set-aside`, which keeps
+     their data, and let each join again.
+
+If nodes were restored from old copies of their disks, choose among the others.
+A restored node can have the highest term, and still lack acknowledged work.
 
 If the recovery is interrupted, the node does not start. Run this command again
 to finish it.";
+
+pub(super) const SET_ASIDE: &str = "Keep a stopped node's data in a subfolder, so that the machine can join again.
+
+  sudo -u lectern lectern-server set-aside --data /var/lib/lectern
+
+Use this after a recovery, or if the node was restored from an old copy. Its
+files move to a new folder in set-aside/, where `inspect` and `backup` can read
+them. Nothing is deleted. Delete that folder when you no longer need it.";
 
 pub(super) const KEYS: &str = "Keys of server.toml, with their defaults in brackets.
 Paths are relative to its folder.

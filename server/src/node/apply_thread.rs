@@ -58,6 +58,8 @@ struct BatchEffects {
     term: u64,
     /// Whether the batch changed the cluster's membership.
     members_changed: bool,
+    /// Whether the batch ended early, before a command that panicked.
+    has_panicked: bool,
 }
 
 impl Applier {
@@ -117,7 +119,13 @@ impl Applier {
         metrics::counter!("lectern_applied_entries_total").increment(entries.len() as u64);
         let commands = entries.iter().filter(|entry| matches!(entry.kind, CommittedKind::Command(_))).count();
         for entry in entries {
+            let before = (self.meta.index, self.meta.term);
             self.apply_entry(entry, &mut overlay, &mut effects);
+            if effects.has_panicked {
+                overlay.discard();
+                (self.meta.index, self.meta.term) = before;
+                break;
+            }
         }
         let feature_level = match lookup::cluster(&overlay) {
             Ok(cluster) => cluster.feature_level,
@@ -130,6 +138,9 @@ impl Applier {
         let write = StateWrite { changes: overlay.into_changes(), meta: self.meta.clone(), members };
         if let Err(problem) = state.write(&write) {
             fatal::stop(&problem.to_string());
+        }
+        if effects.has_panicked {
+            stop_before_entry(&state, self.meta.index + 1);
         }
         faults::point(Failpoint::StateWritten);
         self.shared.board.stats().record_applied(commands as u64);
@@ -183,7 +194,15 @@ impl Applier {
         overlay: &mut Overlay<'_>,
         effects: &mut BatchEffects,
     ) {
-        match lectern_lms::apply(index, term, command, overlay) {
+        let applied = fatal::contain(|| {
+            faults::panic_at(command);
+            lectern_lms::apply(index, term, command, overlay)
+        });
+        let Some(applied) = applied else {
+            effects.has_panicked = true;
+            return;
+        };
+        match applied {
             Ok(applied) => {
                 self.meta.chain = extend_chain(&self.meta.chain, index, &applied.changes_digest);
                 effects.now_ms = Some(applied.now_ms);
@@ -270,6 +289,17 @@ impl Applier {
         self.publish_members();
         let _ending = self.snapshots.send(SnapshotWork::Retire(old));
     }
+}
+
+/// Stops the node because an entry panics. The state is synced first, so that a backup has all earlier entries.
+fn stop_before_entry(state: &StateDb, index: u64) -> ! {
+    if let Err(problem) = state.sync() {
+        fatal::stop(&problem.to_string());
+    }
+    fatal::stop_for_good(&format!(
+        "entry {index} cannot be applied because of a bug. All earlier entries are saved. Keep the data directory, and \
+         see \"An entry stops every node\" in docs/operating/emergencies.md"
+    ))
 }
 
 fn open_state(path: &std::path::Path, caches: &Caches) -> Result<(Arc<StateDb>, AppliedMeta, Members), String> {

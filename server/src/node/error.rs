@@ -50,6 +50,9 @@ pub enum NodeError {
     /// The request doesn't fit in one log entry. It had no effect.
     #[error("the request is too large for one entry of the log; send less at a time")]
     TooLarge,
+    /// The code that handled the request has a bug.
+    #[error("a call panicked; please report the backtrace in this node's log")]
+    Panicked,
     /// The node is shutting down. The request had no effect.
     #[error("this node is shutting down; call another one")]
     Stopping,

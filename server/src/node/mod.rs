@@ -27,7 +27,7 @@
 //! * The apply thread answers a proposal after writing its batch. Appending a proposal to the log never answers it.
 //! * A read runs on a snapshot that is taken after the replica has confirmed that the read index is applied (trap 14
 //!   in `server/raft/tests/README.md`).
-//! * A failed write or sync, or a panic in any thread, ends the process (trap 7 in `server/raft/tests/README.md`).
+//! * A failed write or sync, or a panic outside a call, ends the process (trap 7 in `server/raft/tests/README.md`).
 
 mod apply_thread;
 mod chunk_pace;
@@ -174,7 +174,8 @@ impl Shared {
     ) {
         let work = move |shared: &Self| {
             if !answer.is_closed() {
-                let _caller_gone = answer.send(Ok(query(&shared.state.current().read(), shared.now_ms())));
+                let result = crate::fatal::contain(|| query(&shared.state.current().read(), shared.now_ms()));
+                let _caller_gone = answer.send(result.ok_or(NodeError::Panicked));
             }
         };
         let shared = self.clone();
@@ -483,7 +484,9 @@ impl Node {
     /// Returns this node's own view of the cluster. Does not require a quorum.
     pub fn status(&self) -> GetStatusResponse {
         let shared = &self.shared;
+        let found = shared.board.stats().damage();
         let damage = match shared.state.current().damaged_reads() {
+            _ if !found.is_empty() => Some(found),
             0 => None,
             reads => Some(format!("{reads} reads of this node's disk found damage, so it checks the whole disk")),
         };

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use lectern_proto::v1::{Membership, NodeRole};
-use lectern_raft::{ClockVerdict, NodeId, Role};
+use lectern_raft::{ClockVerdict, Histories, History, NodeId, Role};
 use tokio::sync::watch;
 
 use super::Contact;
@@ -76,6 +76,7 @@ struct BoardState {
     unreachable_from: BTreeSet<NodeId>,
     membership: Option<Membership>,
     predecessors: Vec<String>,
+    histories: Histories,
 }
 
 /// The status of this node and its peers, shared between threads.
@@ -117,6 +118,7 @@ impl StatusBoard {
             unreachable_from: BTreeSet::new(),
             membership: None,
             predecessors: Vec::new(),
+            histories: Histories::default(),
         };
         Self {
             cluster_id,
@@ -176,6 +178,16 @@ impl StatusBoard {
         }
         self.has_leader.send_if_modified(|current| std::mem::replace(current, has_leader) != has_leader);
         self.changed.send_replace(());
+    }
+
+    /// Records what the replica knows about the nodes' histories.
+    pub(crate) fn set_histories(&self, histories: Histories) {
+        self.lock().histories = histories;
+    }
+
+    /// Returns the history for a handshake with `peer`.
+    pub(crate) fn history_for(&self, peer: NodeId) -> History {
+        self.lock().histories.for_peer(peer)
     }
 
     /// Records the applied index and feature level after a batch is applied.

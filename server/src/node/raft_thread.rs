@@ -55,6 +55,8 @@ pub(super) struct RaftThread {
 impl RaftThread {
     /// Runs until the node stops.
     pub(super) fn run(mut self, initial_effects: Vec<Effect>) {
+        // Handshakes begin as soon as the first status is published.
+        self.publish_histories();
         let (clock, now_ms) = (self.read_clock(), self.elapsed_ms(Instant::now()));
         let clock_effects = self.replica.step([clock], now_ms);
         self.dispatch_effects(initial_effects.into_iter().chain(clock_effects).collect());
@@ -79,6 +81,7 @@ impl RaftThread {
             self.publish();
             if due {
                 self.update_metrics();
+                self.publish_histories();
             }
             if members_changed {
                 let _ignored = self.flushes.send(Flush::Members);
@@ -93,6 +96,12 @@ impl RaftThread {
         }
     }
 
+    fn publish_histories(&self) {
+        let histories = self.replica.histories();
+        gauge("lectern_history_conflicts", histories.conflicts.len() as u64);
+        self.shared.board.set_histories(histories);
+    }
+
     /// Refreshes the membership status and metrics. Predicting the next membership change is slow, so the refresh
     /// doesn't run on every step.
     fn refresh_membership(&self) {
@@ -103,6 +112,8 @@ impl RaftThread {
         gauge("lectern_membership_joint", u64::from(joint));
         let changes_total = self.shared.board.stats().configuration_changes();
         let (members, next_change) = membership::status_to_proto(status);
+        let stalled = members.iter().filter(|member| !lectern_client::is_replicating(member));
+        gauge("lectern_membership_not_replicating", stalled.count() as u64);
         self.shared.board.set_membership(Membership {
             members,
             next_change,
@@ -199,7 +210,7 @@ impl RaftThread {
         {
             tracing::error!(%problem, "cannot note that this node must not be started again");
         }
-        fatal::stop(reason)
+        if self.replica.may_restart() { fatal::stop(reason) } else { fatal::stop_for_good(reason) }
     }
 
     fn to_log(&self, work: LogWork) {

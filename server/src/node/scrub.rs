@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_proto::v1::ScrubStatus;
+use lectern_raft::decode_conf_state;
 
 use super::Shared;
 use crate::store::{DataDir, LOG_COLUMNS, LogDb, STATE_COLUMNS, ScrubCopy, ScrubProblem, logs, scrub_log};
@@ -42,6 +43,9 @@ impl Scrubber {
         let mut status = ScrubStatus { finished_at_ms: self.last_finished(), ..ScrubStatus::default() };
         let mut not_before_ms = status.finished_at_ms.map_or(0, |finished| finished.saturating_add(self.interval_ms));
         let mut damage_checked_at_ms = 0;
+        if let Ok(damage) = fs::read_to_string(self.data.damage_marker()) {
+            self.report_damage(damage);
+        }
         while !self.shared.is_stopped() {
             self.shared.board.stats().set_scrub_status(status);
             // If the clock was set back, don't delay the scrub by more than one interval.
@@ -68,9 +72,14 @@ impl Scrubber {
                     not_before_ms = finished_at_ms.saturating_add(self.interval_ms);
                     self.save_finish_time(finished_at_ms);
                     self.shared.state.current().note_clean_scrub(damaged_reads);
+                    self.forget_damage();
                 }
                 Ok(Err(Stopped)) => return,
-                Err(damage @ ScrubProblem::Damaged(_)) => fatal::stop(&format!("{damage}. {}", self.advice())),
+                Err(ref problem @ ScrubProblem::Damaged(ref damage)) => {
+                    self.handle_damage(&damage.path, &problem.to_string());
+                    damage_checked_at_ms = wall_clock::system_ms();
+                    not_before_ms = damage_checked_at_ms.saturating_add(self.interval_ms);
+                }
                 Err(problem) => {
                     tracing::warn!(%problem, "cannot check this node's disk; will try again later");
                     not_before_ms = now_ms.saturating_add(RETRY_MS.min(self.interval_ms));
@@ -79,10 +88,42 @@ impl Scrubber {
         }
     }
 
+    /// Records damage on the disk, and stops the node so that it can be replaced. The only voter can't be replaced, so
+    /// it continues if the damage is confined to uploaded files.
+    fn handle_damage(&self, path: &Path, description: &str) {
+        if let Err(problem) = self.data.write_file(&self.data.damage_marker(), description.as_bytes()) {
+            tracing::error!(%problem, "cannot note the damage for the next start");
+        }
+        // Uploaded files are checked last, so everything else is intact.
+        let holds_uploads = !path.starts_with(self.data.log()) && path.extension().is_some_and(|it| it == "blob");
+        if !holds_uploads || !self.is_only_voter() {
+            fatal::stop_for_good(&format!("{description}. {}", self.advice()));
+        }
+        tracing::error!("{description}. This node continues, and refuses only the affected files. {}", self.advice());
+        self.report_damage(description.to_owned());
+    }
+
+    /// Shows damage in the status, and has the disk checked again until the damage is gone.
+    fn report_damage(&self, description: String) {
+        self.shared.board.stats().set_damage(description);
+        self.shared.state.current().note_damage();
+    }
+
+    fn forget_damage(&self) {
+        self.shared.board.stats().set_damage(String::new());
+        // If the marker stays, the next start checks the disk again.
+        let _ignored = fs::remove_file(self.data.damage_marker());
+    }
+
+    fn is_only_voter(&self) -> bool {
+        let conf_state = self.shared.state.current().meta().ok().and_then(|meta| decode_conf_state(&meta.conf_state));
+        conf_state.is_some_and(|conf_state| conf_state.voters == [self.shared.board.node()])
+    }
+
     /// Returns recovery advice for the operator. In a single-node cluster, the damaged data is the only copy.
     fn advice(&self) -> String {
         let data = self.data.root().display();
-        if self.shared.board.others().is_empty() {
+        if self.shared.board.others().is_empty() || self.is_only_voter() {
             return format!(
                 "No other node has a copy: keep the data directory {data}, check this disk, and restore the newest \
                  backup (`lectern-server restore --help`)"

@@ -29,8 +29,8 @@ pub(super) enum SnapshotWork {
     Send { to: NodeId, id: String, message: Vec<u8> },
     /// Deletes a checkpoint whose transfer has finished or failed.
     Sent { id: String },
-    /// Deletes a checkpoint or staged snapshot that the replica no longer needs. If it is being transferred, aborts the
-    /// transfer.
+    /// Deletes a checkpoint that the replica no longer needs, and aborts its transfer. A staged snapshot is kept for the
+    /// next transfer instead.
     Discard { id: String },
     /// Deletes a replaced state once its last reader is done.
     Retire(Arc<StateDb>),
@@ -97,7 +97,9 @@ impl SnapshotWorker {
                     sending.abort();
                 }
                 self.unsent.retain(|_, made| *made != id);
-                delete(&self.data.staging(&id));
+                if self.data.reuse_staged(&id).is_err() {
+                    delete(&self.data.staging(&id));
+                }
                 delete(&self.data.snapshot(&id));
                 faults::point(Failpoint::SnapshotDiscarded);
             }

@@ -77,6 +77,13 @@ pub enum StartError {
     System(#[from] io::Error),
 }
 
+impl StartError {
+    /// Returns true if starting again can't help. A missing log doesn't count, because its disk may be mounted later.
+    pub(crate) fn is_permanent(&self) -> bool {
+        matches!(self, Self::Diverged(_) | Self::IncompatibleRelease(_))
+    }
+}
+
 /// A running node.
 pub struct Running {
     node: Node,
@@ -382,6 +389,7 @@ fn open_replica(config: &Config, opened: &Opened) -> Result<(Replica<LogDb>, Vec
     let conf_state = decode_conf_state(&opened.meta.conf_state).ok_or_else(damaged).map_err(DiskProblem::from)?;
     let applied = Applied { index: opened.meta.index, term: opened.meta.term, conf_state };
     let seed = getrandom::u64().map_err(|error| io::Error::other(error.to_string()))?;
+    lectern_raft::begin_run(&opened.log, seed).map_err(DiskProblem::from)?;
     let replica = Replica::open(settings, opened.log.clone(), applied, seed, &logging::raft_logger(), 0);
     Ok(replica.map_err(DiskProblem::from)?)
 }
@@ -413,10 +421,12 @@ async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
             }
             state.tune_blob_gc(free_if_low);
             state.caches().export_metrics();
-            (Sizes::measure(&log, &state), last_backup(data.root()))
+            (Sizes::measure(&log, &state), last_backup(data.root()), data.has_data_set_aside())
         });
-        let Ok((sizes, backup)) = measuring.await else { return };
+        let Ok((sizes, backup, has_data_set_aside)) = measuring.await else { return };
         node.shared.board.stats().set_last_backup(backup);
+        node.shared.board.stats().set_has_data_set_aside(has_data_set_aside);
+        ::metrics::gauge!("lectern_backup_damaged").set(u8::from(backup.is_some_and(|backup| backup.is_damaged)));
         node.shared.board.stats().set_sizes(sizes);
         ::metrics::gauge!("lectern_log_bytes").set(sizes.log as f64);
         ::metrics::gauge!("lectern_state_bytes").set(sizes.state as f64);

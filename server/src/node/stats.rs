@@ -38,6 +38,8 @@ pub(crate) struct Stats {
     transfers: Mutex<BTreeMap<u64, Arc<Transfer>>>,
     next_transfer: AtomicU64,
     scrub: Mutex<ScrubStatus>,
+    damage: Mutex<String>,
+    has_data_set_aside: Mutex<bool>,
     purge: Mutex<Option<PurgeStatus>>,
 }
 
@@ -148,6 +150,20 @@ impl Stats {
         TransferGuard { id, transfer, stats: self.clone() }
     }
 
+    /// Records the damage that a scrub found. An empty string clears it.
+    pub(crate) fn set_damage(&self, damage: String) {
+        metrics::gauge!("lectern_disk_damaged").set(u8::from(!damage.is_empty()));
+        *lock(&self.damage) = damage;
+    }
+
+    pub(crate) fn damage(&self) -> String {
+        lock(&self.damage).clone()
+    }
+
+    pub(crate) fn set_has_data_set_aside(&self, has_data: bool) {
+        *lock(&self.has_data_set_aside) = has_data;
+    }
+
     /// Returns true while this node sends a snapshot to a peer.
     pub(crate) fn is_sending_snapshot(&self) -> bool {
         lock(&self.transfers).values().any(|transfer| transfer.sending)
@@ -177,11 +193,14 @@ impl Stats {
         status.disk_free_bytes = space.free;
         status.disk_total_bytes = space.total;
         status.disk_reserve_bytes = space.reserve;
+        status.damage = self.damage();
         status.scrub = Some(*lock(&self.scrub));
         let backup = *lock(&self.last_backup);
         status.maintenance = Some(lectern_proto::v1::MaintenanceStatus {
             last_backup_at_ms: backup.map(|backup| backup.at_ms),
             backup_shares_disk: backup.is_some_and(|backup| backup.shares_disk),
+            backup_damaged: backup.is_some_and(|backup| backup.is_damaged),
+            has_data_set_aside: *lock(&self.has_data_set_aside),
             ..Default::default()
         });
         status.purge.clone_from(&lock(&self.purge));

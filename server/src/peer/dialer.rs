@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lectern_proto::internal::v1::{ClockProbe, Introduction, PeerReply, Proof, peer_frame, peer_reply};
+use lectern_proto::internal::v1::{ClockProbe, Hello, Introduction, PeerReply, Proof, Welcome, peer_frame, peer_reply};
 use lectern_raft::{Input, NodeId, Trust};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tls::{Connector, Problem};
@@ -24,6 +24,8 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const WELCOME_TIMEOUT: Duration = Duration::from_secs(5);
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(2);
+/// On a connection that carries entries or a snapshot, a ping waits behind all the data in the socket's buffer.
+pub(super) const BULK_KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 const CLOCK_PROBE_INTERVAL: Duration = Duration::from_millis(500);
 /// Clock probes with a longer round trip are too imprecise, and are ignored.
 const MAX_PROBE_ROUND_TRIP_MS: u64 = 1_000;
@@ -36,6 +38,23 @@ const REJECTED_BACKOFF: Duration = Duration::from_secs(2);
 /// How long a peer may keep reporting that another process has this node's ID. If the reports last longer, this process
 /// considers itself a duplicate and stops. A restarted node also looks like a duplicate, but only briefly.
 const DUPLICATE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// What a connection to a peer carries.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Traffic {
+    /// Heartbeats, votes and probes.
+    Control,
+    /// Entries or a snapshot.
+    Bulk,
+}
+
+/// An outbound stream whose handshake both sides have accepted.
+struct OpenStream {
+    queues: Queues,
+    replies: Streaming<PeerReply>,
+    session: PeerSession,
+    welcome: Welcome,
+}
 
 /// The reason that a connection attempt or an open stream ended.
 enum DialError {
@@ -118,47 +137,74 @@ async fn dial(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) {
     }
 }
 
-/// Opens a stream to the peer and runs it until it fails.
+/// Opens the streams to the peer, and runs them until one fails.
 async fn run_stream(hub: &Hub, peer: NodeId, queue: &SendQueue, address: &str) -> DialError {
-    let channel = match connect(address, hub.connector(peer)).await {
-        Ok(channel) => channel,
-        Err(error) if is_refused(&error) => return DialError::Refused,
-        // Retrying won't help until an operator fixes the certificates.
-        Err(error) if is_tls_mismatch(&error) => return DialError::Rejected(root_cause(&error)),
-        Err(error) => return DialError::Unreachable(root_cause(&error)),
-    };
-    let (queues, outgoing) = send_queue::queues();
-    let own = match hub.introduction(peer).await.and_then(|hello| handshake::introduction(&hello)) {
-        Ok(own) => own,
-        Err(problem) => return DialError::Unreachable(problem),
-    };
-    queues.send(peer_frame::Kind::Introduction(own.clone()), true);
-    let mut client = PeerServiceClient::new(channel).max_decoding_message_size(MAX_FRAME_BYTES);
-    let mut replies = match tokio::time::timeout(WELCOME_TIMEOUT, client.messages(outgoing)).await {
-        Ok(Ok(response)) => response.into_inner(),
-        Ok(Err(status)) if is_tls_mismatch(&status) => return DialError::Rejected(root_cause(&status)),
-        Ok(Err(status)) => return DialError::Unreachable(root_cause(&status)),
-        Err(_) => return DialError::Unreachable("it accepted the connection but did not answer".into()),
-    };
-    let peer_session = match perform_handshake(hub, peer, &own, &mut replies, &queues).await {
-        Ok(peer_session) => peer_session,
+    let mut control = match open_stream(hub, peer, address, Traffic::Control).await {
+        Ok(stream) => stream,
         Err(end) => return end,
     };
+    let mut bulk = None;
+    if control.welcome.accepts_bulk_stream {
+        match open_stream(hub, peer, address, Traffic::Bulk).await {
+            Ok(stream) => bulk = Some(stream),
+            Err(end) => return end,
+        }
+    }
     tracing::info!(peer, address, "connected to a peer");
-    queue.open(queues.clone());
+    queue.open(control.queues.with_bulk_stream(&bulk.as_ref().unwrap_or(&control).queues));
     hub.shared.board.peer_connected(peer, true);
-    let end = run_clock_probes(hub, peer, &peer_session, &mut replies, &queues).await;
+    // The peer sends nothing on the bulk stream after the handshake.
+    let bulk_ended = async { Some(bulk.as_mut()?.replies.message().await) };
+    let end = tokio::select! {
+        end = run_clock_probes(hub, peer, &control.session, &mut control.replies, &control.queues) => end,
+        Some(ended) = bulk_ended => {
+            DialError::Broken(ended.map_or_else(|status| status.message().into(), |_| "the peer closed it".into()))
+        }
+    };
     queue.close();
     hub.shared.board.peer_connected(peer, false);
     end
 }
 
+/// Opens a stream on a connection of its own, and performs the handshake.
+async fn open_stream(hub: &Hub, peer: NodeId, address: &str, traffic: Traffic) -> Result<OpenStream, DialError> {
+    let channel = connect(address, hub.connector(peer), traffic).await.map_err(|error| classify(&error))?;
+    let (queues, outgoing) = send_queue::queues();
+    let hello = hub.introduction(peer).await.map_err(DialError::Unreachable)?;
+    let hello = Hello { bulk_stream: traffic == Traffic::Bulk, ..hello };
+    let own = handshake::introduction(&hello).map_err(DialError::Unreachable)?;
+    queues.send(peer_frame::Kind::Introduction(own.clone()), true);
+    let mut client = PeerServiceClient::new(channel).max_decoding_message_size(MAX_FRAME_BYTES);
+    let Ok(response) = tokio::time::timeout(WELCOME_TIMEOUT, client.messages(outgoing)).await else {
+        return Err(DialError::Unreachable("it accepted the connection but did not answer".into()));
+    };
+    let mut replies = response.map_err(|status| classify(&status))?.into_inner();
+    let (session, welcome) = perform_handshake(hub, peer, &own, &mut replies, &queues).await?;
+    Ok(OpenStream { queues, replies, session, welcome })
+}
+
+fn classify(error: &(dyn Error + 'static)) -> DialError {
+    if is_refused(error) {
+        DialError::Refused
+    } else if is_tls_mismatch(error) {
+        // Retrying won't help until an operator fixes the certificates.
+        DialError::Rejected(root_cause(error))
+    } else {
+        DialError::Unreachable(root_cause(error))
+    }
+}
+
 /// Connects to a peer's listener.
-pub(super) async fn connect(address: &str, connector: Connector) -> Result<Channel, tonic::transport::Error> {
+pub(super) async fn connect(
+    address: &str,
+    connector: Connector,
+    traffic: Traffic,
+) -> Result<Channel, tonic::transport::Error> {
+    connector.resolve(address).await;
     Endpoint::from_shared(format!("http://{address}"))?
         .connect_timeout(CONNECT_TIMEOUT)
         .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
-        .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
+        .keep_alive_timeout(if traffic == Traffic::Bulk { BULK_KEEP_ALIVE_TIMEOUT } else { KEEP_ALIVE_TIMEOUT })
         .keep_alive_while_idle(true)
         .initial_stream_window_size(4 << 20)
         .initial_connection_window_size(8 << 20)
@@ -174,7 +220,7 @@ async fn perform_handshake(
     own: &Introduction,
     replies: &mut Streaming<PeerReply>,
     queues: &Queues,
-) -> Result<PeerSession, DialError> {
+) -> Result<(PeerSession, Welcome), DialError> {
     let key = &hub.shared.peer_key;
     let challenge = match next_reply(replies).await? {
         Some(peer_reply::Kind::Challenge(challenge)) => challenge,
@@ -206,12 +252,17 @@ async fn perform_handshake(
         return Err(DialError::Duplicate(welcome.refused));
     }
     if !welcome.refused.is_empty() {
+        if let Ok(greeting) = hello::to_greeting(&hello, &hub.own, false)
+            && greeting.history.is_some()
+        {
+            hub.shared.inbox.push(Input::RefusedBy(greeting));
+        }
         return Err(DialError::Rejected(welcome.refused));
     }
     let session = key.session(own, &answerer);
     let peer_session = hub.peer_sessions.begin(Side::Caller, &hello, session).map_err(DialError::Rejected)?;
     let checked = hub.check_hello(&hello, true, hub.verified_name(peer).as_ref()).await;
-    checked.map(|()| peer_session).map_err(|refused| DialError::Rejected(refused.reason))
+    checked.map(|()| (peer_session, welcome)).map_err(|refused| DialError::Rejected(refused.reason))
 }
 
 /// Waits for the peer's next handshake message.
@@ -267,6 +318,7 @@ async fn run_clock_probes(
 /// about half a round trip ago.
 fn record_clock_offset(hub: &Hub, peer: NodeId, answer: &ClockProbe) {
     let round_trip_ms = hub.shared.clock.monotonic_ms().saturating_sub(answer.sent_at_monotonic_ms);
+    hub.shared.inbox.push(Input::RoundTrip { peer, ms: round_trip_ms });
     if round_trip_ms > MAX_PROBE_ROUND_TRIP_MS {
         return;
     }
@@ -333,7 +385,7 @@ mod tests {
     #[tokio::test]
     async fn detects_connection_refused() {
         let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let error = connect(&free.to_string(), Connector::plaintext()).await.unwrap_err();
+        let error = connect(&free.to_string(), Connector::plaintext(), Traffic::Control).await.unwrap_err();
         assert!(is_refused(&error), "{}", root_cause(&error));
     }
 }

@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::Hello;
 use lectern_raft::Greeting;
 use lectern_tls::Name;
 
-use super::PROTOCOL;
+use super::{PROTOCOL, history};
 use crate::node::Member;
 
 /// The log position and membership that a node reports in its hello.
@@ -42,6 +42,7 @@ pub(super) fn introduce(
         member,
         boot: boot.to_vec(),
         durable_index,
+        ..Hello::default()
     }
 }
 
@@ -69,6 +70,7 @@ pub(super) fn to_greeting(hello: &Hello, own: &lectern_raft::Hello, welcomed: bo
         member: hello.member,
         durable: hello.durable_index,
         welcomed,
+        history: hello.history.clone().map(history::decode),
     })
 }
 
@@ -125,7 +127,8 @@ mod tests {
     fn valid_hello_converts_to_greeting() {
         let log_status = LogStatus { configured_at: 7, member: true, durable_index: 9 };
         let hello = introduce(&own(1), b"boot", &Member::default(), log_status, 2);
-        let greeting = Greeting { hello: own(1), configured_at: 7, member: true, durable: 9, welcomed: true };
+        let greeting =
+            Greeting { hello: own(1), configured_at: 7, member: true, durable: 9, welcomed: true, history: None };
         assert_eq!(to_greeting(&hello, &own(2), true), Ok(greeting));
     }
 

@@ -16,7 +16,7 @@ use tokio::task::AbortHandle;
 use super::hello::LogStatus;
 use super::peer_sessions::PeerSessions;
 use super::send_queue::SendQueue;
-use super::{dialer, hello, send_snapshot};
+use super::{dialer, hello, history, send_snapshot};
 use crate::node::{Member, Members, Shared};
 use crate::store::DataDir;
 use crate::tls;
@@ -319,7 +319,8 @@ impl Hub {
         let durable_index = tokio::time::timeout(REPLICA_TIMEOUT, started).await.map_err(|_| "the node is starting")?;
         let (configured_at, member) = board.membership();
         let log_status = LogStatus { configured_at, member, durable_index };
-        Ok(hello::introduce(&self.own, self.peer_sessions.boot(), board.own(), log_status, to))
+        let hello = hello::introduce(&self.own, self.peer_sessions.boot(), board.own(), log_status, to);
+        Ok(wire::Hello { history: Some(history::encode(board.history_for(to))), ..hello })
     }
 
     /// Closes the streams of a peer that was removed, or that is using the ID of a different node. The next connection
@@ -353,9 +354,9 @@ impl Hub {
         *number
     }
 
-    /// Returns true if `number` is the peer's newest inbound stream.
-    pub(super) fn is_newest_inbound(&self, peer: NodeId, number: u64) -> bool {
-        self.inbound.lock().unwrap_or_else(PoisonError::into_inner).get(&peer) == Some(&number)
+    /// Returns the number of the peer's newest inbound control stream.
+    pub(super) fn newest_inbound(&self, peer: NodeId) -> u64 {
+        self.inbound.lock().unwrap_or_else(PoisonError::into_inner).get(&peer).copied().unwrap_or_default()
     }
 }
 

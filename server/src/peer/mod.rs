@@ -1,7 +1,8 @@
 //! Node-to-node communication, on a separate listener from client traffic.
 //!
-//! Each node dials every other node and keeps one stream open to it. Raft messages are sent on that stream in order,
-//! except that urgent messages (heartbeats and votes) go ahead of bulk messages.
+//! Each node dials every other node and keeps two connections open to it, each with one ordered stream. The *control*
+//! stream carries heartbeats, votes and probes. The *bulk* stream carries entries, which can fill a slow link for
+//! seconds. A release before 0.4.0 gets everything on the control stream, with urgent messages first.
 //!
 //! A stream starts with a handshake (`handshake.rs`). Both sides prove that they know the cluster secret. Each side's
 //! replica then checks the other's cluster, epoch, incarnation and log position. After the handshake, the reply
@@ -19,8 +20,8 @@
 //! * Unauthenticated data is never trusted, stored or passed to the replica. A caller has a few seconds to
 //!   authenticate. Until then it may send only a few bytes (`unproven.rs`) and can't use the connection slots of real
 //!   nodes.
-//! * There is one ordered stream per direction. Spawning a task per message would reorder the messages (trap 22 in
-//!   `server/raft/tests/README.md`). A peer's new stream closes its old one.
+//! * Entries use one ordered stream per direction. Spawning a task per message would reorder the messages (trap 22 in
+//!   `server/raft/tests/README.md`). A peer's new control stream closes its old streams.
 //! * No Raft message is sent before the Welcome, and no received message is stepped before the Hello is accepted.
 //! * Every stream failure is reported to the replica as `PeerLost`.
 
@@ -28,6 +29,7 @@ mod dialer;
 mod duplicate_process;
 mod handshake;
 mod hello;
+mod history;
 mod hub;
 mod peer_sessions;
 mod receive_snapshot;

@@ -28,6 +28,8 @@ const FRAMES_AHEAD: usize = 8;
 const CHUNK_BATCH_SIZE: usize = 64;
 /// How long to wait for the staging lock. If an earlier stream broke, that stream releases the lock within this time.
 const STAGING_LOCK_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often to check whether the replica has decided about an earlier snapshot.
+const DECISION_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How often to tell the sender that this node is making progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -124,6 +126,14 @@ async fn stage_snapshot(
         // The snapshot is already staged and the replica has been notified. The sender just missed the reply.
         return Ok(());
     }
+    // The previous leader's snapshot may have arrived just now. Wait until the replica has installed or declined it,
+    // because its files can be reused in both cases.
+    let is_decided = async {
+        while hub.data.has_staged() {
+            tokio::time::sleep(DECISION_POLL_INTERVAL).await;
+        }
+    };
+    let _undecided = tokio::time::timeout(STAGING_LOCK_TIMEOUT, is_decided).await;
     tracing::info!(from = hello.node_id, id, row_bytes, chunk_bytes, "receiving a snapshot");
     let progress = hub.shared.board.stats().start_transfer(hello.node_id, false, row_bytes.saturating_add(chunk_bytes));
     let work_done = Arc::new(AtomicU64::new(0));

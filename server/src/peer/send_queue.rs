@@ -49,6 +49,11 @@ pub(super) fn queues() -> (Queues, Outgoing) {
 }
 
 impl Queues {
+    /// Returns queues that send urgent frames on this stream, and all others on the stream of `bulk`.
+    pub(super) fn with_bulk_stream(&self, bulk: &Self) -> Self {
+        Self { urgent: self.urgent.clone(), ..bulk.clone() }
+    }
+
     /// Queues a frame. Returns false if the queue is full or the stream is closed.
     ///
     /// The peer can't use log entries that follow a gap. So once a bulk frame has been dropped, all further bulk frames

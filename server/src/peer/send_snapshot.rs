@@ -98,7 +98,7 @@ pub(super) async fn send(hub: &Hub, to: NodeId, id: &str, raft_message: Vec<u8>)
 async fn try_send(hub: &Hub, snapshot: &Arc<OutgoingSnapshot>) -> Result<(), StreamError> {
     let to = snapshot.to;
     let address = hub.address(to).ok_or_else(|| StreamError::Refused("the peer's address is not known".into()))?;
-    let channel = dialer::connect(&address, hub.connector(to)).await;
+    let channel = dialer::connect(&address, hub.connector(to), dialer::Traffic::Bulk).await;
     let channel = channel.map_err(|error| StreamError::Broken(dialer::root_cause(&error)))?;
     let (frames, outgoing) = mpsc::channel(READ_AHEAD_FRAMES);
     let (requests_tx, requests_rx) = mpsc::channel(REQUEST_CHANNEL_CAPACITY);
@@ -213,7 +213,13 @@ impl OutgoingSnapshot {
     ) -> Result<Result<(), StreamClosed>, String> {
         self.transfer.set_remaining(want.missing_bytes);
         for digest in &want.digests {
-            let chunk = self.source.chunk(digest).map_err(handle_read_error)?;
+            let chunk = self.source.chunk(digest).map_err(|problem| {
+                // The scrub decides whether a damaged file stops this node.
+                if problem.is_damage() {
+                    self.shared.state.current().note_damage();
+                }
+                problem.to_string()
+            })?;
             let data = chunk.ok_or("the checkpoint lacks a chunk that it lists")?;
             let (bytes, digest) = (data.len(), digest.clone());
             if self.send_throttled(bytes, snapshot_frame::Kind::Chunk(SnapshotChunk { digest, data }), frames).is_err()

@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lectern_proto::internal::v1::{
-    Challenge, ClockProbe, PeerFrame, PeerReply, Proof, SnapshotFrame, SnapshotReply, Welcome, peer_frame, peer_reply,
+    Challenge, ClockProbe, Hello, PeerFrame, PeerReply, Proof, SnapshotFrame, SnapshotReply, Welcome, peer_frame,
+    peer_reply,
 };
 use lectern_raft::{HelloRejection, Input, NodeId, Trust};
 use lectern_rpc::internal::v1::peer_service_server::{PeerService, PeerServiceServer};
@@ -19,7 +20,7 @@ use tower::util::MapRequestLayer;
 use super::handshake::{self, Side};
 use super::peer_sessions::PeerSession;
 use super::unproven::{self, AuthFlag};
-use super::{Hub, MAX_FRAME_BYTES, receive_snapshot};
+use super::{Hub, MAX_FRAME_BYTES, dialer, history, receive_snapshot};
 use crate::descriptors::PEER_CONNECTIONS;
 use crate::limits::{CallTracker, ConnectionCapacity, OpenCall};
 use crate::listener::{Listener, Origin, Refusal, Refusals, incoming};
@@ -44,7 +45,7 @@ pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) -> Result<(), to
         .max_encoding_message_size(MAX_FRAME_BYTES);
     tonic::transport::Server::builder()
         .http2_keepalive_interval(Some(Duration::from_secs(1)))
-        .http2_keepalive_timeout(Some(Duration::from_secs(2)))
+        .http2_keepalive_timeout(Some(dialer::BULK_KEEP_ALIVE_TIMEOUT))
         .initial_stream_window_size(4 << 20)
         .initial_connection_window_size(8 << 20)
         .max_concurrent_streams(STREAMS_PER_CONNECTION)
@@ -148,10 +149,13 @@ enum HandshakeError {
 impl InboundStream {
     async fn run(mut self) {
         match self.perform_handshake().await {
-            Ok((from, peer_session, _open)) => {
-                reply(&self.replies, peer_reply::Kind::Welcome(Welcome::default()));
-                let stream_number = self.hub.new_inbound(from);
-                self.receive_frames(from, stream_number, &peer_session).await;
+            Ok((hello, peer_session, _open)) => {
+                let from = hello.node_id;
+                let stream_number =
+                    if hello.bulk_stream { self.hub.newest_inbound(from) } else { self.hub.new_inbound(from) };
+                let welcome = Welcome { accepts_bulk_stream: true, ..Welcome::default() };
+                reply(&self.replies, peer_reply::Kind::Welcome(welcome));
+                self.receive_frames(&hello, stream_number, &peer_session).await;
             }
             Err(error) => self.reject(error),
         }
@@ -159,7 +163,7 @@ impl InboundStream {
 
     /// Performs the handshake. Both sides prove that they know the cluster's secret, then the replica decides whether
     /// to accept the caller.
-    async fn perform_handshake(&mut self) -> Result<(NodeId, PeerSession, Option<OpenCall>), HandshakeError> {
+    async fn perform_handshake(&mut self) -> Result<(Hello, PeerSession, Option<OpenCall>), HandshakeError> {
         let unproven = |reason: &str| HandshakeError::Unauthenticated(Refusal::unproven(reason));
         let starting = |reason: String| HandshakeError::Unauthenticated(Refusal::starting(&reason));
         let Some(peer_frame::Kind::Introduction(caller)) = self.next_handshake_frame().await else {
@@ -189,7 +193,7 @@ impl InboundStream {
         let greeted = hub.check_hello(&hello, false, self.caller.certificate_name()).await;
         greeted.map_err(|away| HandshakeError::Refused(from, away))?;
         hub.dial_back(&hello);
-        Ok((from, peer_session, open))
+        Ok((hello, peer_session, open))
     }
 
     async fn next_handshake_frame(&mut self) -> Option<peer_frame::Kind> {
@@ -209,21 +213,22 @@ impl InboundStream {
                 if self.hub.is_new_rejection(from, &reason) {
                     tracing::warn!(from, address, reason, "refused a peer");
                 }
-                Welcome { refused: reason, removed, twin: false }
+                Welcome { refused: reason, removed, ..Welcome::default() }
             }
             HandshakeError::DuplicateProcess(reason) => {
                 tracing::error!(address, reason, "refused a peer");
-                Welcome { refused: reason, removed: false, twin: true }
+                Welcome { refused: reason, twin: true, ..Welcome::default() }
             }
         };
         reply(&self.replies, peer_reply::Kind::Welcome(welcome));
     }
 
     /// Passes the peer's frames to the replica in order, until the stream breaks or is replaced by a newer stream.
-    async fn receive_frames(&mut self, from: NodeId, stream_number: u64, peer_session: &PeerSession) {
+    async fn receive_frames(&mut self, hello: &Hello, stream_number: u64, peer_session: &PeerSession) {
+        let from = hello.node_id;
         let hub = Arc::clone(&self.hub);
         while let Ok(Some(frame)) = self.frames.message().await {
-            if !hub.is_newest_inbound(from, stream_number) {
+            if hub.newest_inbound(from) != stream_number {
                 return;
             }
             hub.shared.board.peer_heard(from);
@@ -237,6 +242,9 @@ impl InboundStream {
                     peer_session.record_applied(probe.applied_index);
                     hub.shared.board.peer_applied(from, probe.applied_index);
                     hub.shared.inbox.push(Input::PeerApplied { peer: from, index: probe.applied_index });
+                    if let Some(sighting) = history::sighting(hello, probe.applied_index) {
+                        hub.shared.inbox.push(Input::PeerSeen { peer: from, sighting });
+                    }
                     hub.shared.inbox.push(Input::DiskSpace { node: from, enough: !probe.little_room });
                     hub.shared.board.set_reachable_from(from, !probe.cannot_call);
                     hub.shared.inbox.push(Input::Callable { node: from, callable: !probe.uncallable });

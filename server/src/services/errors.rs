@@ -8,7 +8,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use lectern_lms::{Failure, Reason, StoreError, words};
+use lectern_lms::{Failure, Reason, StoreError, Table, words};
 use lectern_proto::internal::v1 as internal;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
@@ -192,7 +192,11 @@ pub fn from_failure(failure: Failure) -> Status {
 
 /// Converts a storage error to an internal error status.
 pub fn from_store(error: &StoreError) -> Status {
-    internal(&error.to_string())
+    let logged = internal(&error.to_string());
+    if !matches!(error, StoreError::Damaged { table: Table::Chunks, .. }) {
+        return logged;
+    }
+    status(Code::Internal, reasons::INTERNAL, "the server's copy of this file is damaged; tell the operator")
 }
 
 /// Returns the status for a refusal that comes from the API layer rather than the state machine. `reason` is one of the
@@ -223,6 +227,7 @@ pub fn from_node(error: &NodeError) -> Status {
             "the server's clocks disagree, so nothing was changed; try again, and tell the operator",
         ),
         NodeError::OutcomeUnknown => outcome_unknown(),
+        NodeError::Panicked => internal(&error.to_string()),
         NodeError::TooLarge => {
             invalid(reasons::TOO_LARGE, "this is too large for one change; send less at once, or upload it as a file")
         }

@@ -33,7 +33,13 @@ impl Api {
         let caller = Caller::of(&request)?;
         let message = request.into_inner();
         let age_ms = if caller.stale { self.node.state_age_ms() } else { None };
-        let mut response = Response::new(self.query(&caller, move |view| query(view, &message)).await?);
+        let mut response = Response::new(
+            self.query(&caller, move |view| {
+                crate::faults::panic_at(Q::PATH.as_bytes());
+                query(view, &message)
+            })
+            .await?,
+        );
         if let Some(age) = age_ms.and_then(|age| metadata::value(&age.to_string())) {
             response.metadata_mut().insert(metadata::STALE_MS, age);
         }

@@ -15,6 +15,10 @@ use tonic::codegen::http::{Request, Response};
 use tonic::server::NamedService;
 use tower::Service;
 
+use super::errors;
+use crate::fatal;
+use crate::node::NodeError;
+
 type ResponseFuture = BoxFuture<Response<Body>, Infallible>;
 
 /// The registered gRPC services, keyed by name.
@@ -76,10 +80,16 @@ impl Service<Request<Body>> for Routes {
     fn call(&mut self, request: Request<Body>) -> ResponseFuture {
         let service = service_name(request.uri().path()).and_then(|name| self.0.0.get(name));
         match service {
-            Some(service) => service.handle(request),
+            Some(service) => contain_panic(service.handle(request)),
             None => Box::pin(std::future::ready(Ok(Status::unimplemented("").into_http()))),
         }
     }
+}
+
+/// Turns a panic into an error of that call. Otherwise, the client's retries would stop one node after the other.
+fn contain_panic(mut call: ResponseFuture) -> ResponseFuture {
+    let failed = || Poll::Ready(Ok(errors::from_node(&NodeError::Panicked).into_http()));
+    Box::pin(std::future::poll_fn(move |context| fatal::contain(|| call.as_mut().poll(context)).unwrap_or_else(failed)))
 }
 
 /// Extracts the service name from a path. For `/lectern.v1.CourseService/GetCourse`, it returns
@@ -108,5 +118,11 @@ mod tests {
         for path in ["/grpc.reflection.v1.ServerReflection/Other", "/lectern.v1.CourseService/GetCourse", "/"] {
             assert_eq!(code(path).await, Code::Unimplemented, "{path}");
         }
+    }
+
+    #[tokio::test]
+    async fn panic_fails_only_its_call() {
+        let response = contain_panic(Box::pin(async { panic!("a bug") })).await.unwrap();
+        assert_eq!(Status::from_header_map(response.headers()).unwrap().code(), tonic::Code::Internal);
     }
 }

@@ -37,7 +37,9 @@ impl StateDb {
             (LOW_DISK_GARBAGE_DIVISOR, free / (4 * BLOB_FILE_BYTES))
         });
         let garbage_bytes = self.chunks_property("rocksdb.live-blob-file-garbage-size");
-        let needs_gc = garbage_bytes > self.chunks_property("rocksdb.live-blob-file-size") / divisor;
+        // A compaction that copied a damaged blob would fail, and RocksDB would then refuse all writes.
+        let needs_gc =
+            self.damaged_reads() == 0 && garbage_bytes > self.chunks_property("rocksdb.live-blob-file-size") / divisor;
         let gc_files = if needs_gc { max_files.min(GC_FILES_PER_COMPACTION) } else { 0 };
         self.set_gc_file_count(gc_files);
         if free_if_low.is_some() && (gc_files > 0 || self.has_uncompacted_changes()) {

@@ -12,7 +12,7 @@ pub const LOG_RESERVE_BYTES: u64 = 32 << 20;
 const PARTIAL_MAX_AGE: Duration = Duration::from_hours(1);
 /// The mode of a directory that only its owner can access.
 const PRIVATE_MODE: u32 = 0o700;
-const LOCK: &str = "LOCK";
+pub(super) const LOCK: &str = "LOCK";
 const STAGING: &str = "staging";
 const PARTIAL: &str = "partial";
 /// The directory for the backup socket and the checkpoint being backed up.
@@ -81,7 +81,7 @@ fn other_user(root: &Path) -> Option<u32> {
     (new_file_owner != owner).then_some(owner)
 }
 
-fn io_error(path: &Path) -> impl FnOnce(io::Error) -> DataDirError {
+pub(super) fn io_error(path: &Path) -> impl FnOnce(io::Error) -> DataDirError {
     let path = path.to_path_buf();
     move |source| DataDirError::Io { path, source }
 }
@@ -166,6 +166,17 @@ impl DataDir {
         sync_dir(&self.root.join(STAGING))
     }
 
+    /// Turns a snapshot that was not installed into the partial snapshot, so that the next leader needn't send its files
+    /// again. Fails if there is no such snapshot, or if another transfer has begun.
+    pub(crate) fn reuse_staged(&self, id: &str) -> io::Result<()> {
+        fs::rename(self.staging(id), self.partial())
+    }
+
+    /// Returns true if a complete snapshot waits for the replica's decision.
+    pub(crate) fn has_staged(&self) -> bool {
+        entries(&self.root.join(STAGING)).is_ok_and(|all| all.iter().any(|path| !path.ends_with(PARTIAL)))
+    }
+
     /// Deletes the partial snapshot. Must not be called while a snapshot is being received.
     pub fn delete_partial(&self) -> io::Result<()> {
         remove_if_exists(&self.partial())
@@ -210,6 +221,11 @@ impl DataDir {
     /// Returns the path of the file that stores the time of the last successful scrub.
     pub fn last_scrub(&self) -> PathBuf {
         self.root.join("last-scrub")
+    }
+
+    /// Returns the path of the file that describes the damage that a scrub found.
+    pub(crate) fn damage_marker(&self) -> PathBuf {
+        self.root.join("damaged")
     }
 
     /// The file with the index and time of the last finished purge.
@@ -326,7 +342,7 @@ pub fn sync_dir(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_all()
 }
 
-fn entries(path: &Path) -> Result<Vec<PathBuf>, DataDirError> {
+pub(super) fn entries(path: &Path) -> Result<Vec<PathBuf>, DataDirError> {
     let listed = fs::read_dir(path).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
     listed.map_err(io_error(path))
 }
@@ -471,5 +487,22 @@ mod tests {
         File::open(dir.partial()).unwrap().set_modified(long_ago).unwrap();
         dir.sweep("").unwrap();
         assert!(!dir.partial().exists());
+    }
+
+    #[test]
+    fn declined_snapshot_is_kept_for_next_transfer() {
+        let temp = tempfile::tempdir().unwrap();
+        let data = DataDir::lock(temp.path()).unwrap();
+        let stage = |id: &str| {
+            fs::create_dir_all(data.staging(id)).unwrap();
+            fs::write(data.staging(id).join("1.blob"), id).unwrap();
+        };
+        stage("A");
+        assert!(data.has_staged());
+        data.reuse_staged("A").unwrap();
+        assert!(!data.has_staged());
+        stage("B");
+        assert!(data.reuse_staged("B").is_err(), "a transfer may be using the partial snapshot");
+        assert_eq!(fs::read_to_string(data.partial().join("1.blob")).unwrap(), "A");
     }
 }

@@ -17,6 +17,8 @@
 //! <data>/last-scrub         the time of the last scrub that found no damage, in Unix milliseconds
 //! <data>/last-purge         the log index of the last finished purge, and its time in Unix milliseconds
 //! <data>/last-backup        the time of the last majority-confirmed backup, in Unix milliseconds
+//! <data>/damaged            describes the damage that a scrub found, until a scrub finds none
+//! <data>/set-aside/<time>/  a data directory from before a recovery; only the operator deletes it
 //! <data>/strayed            explains how the node's data diverged from the cluster's; blocks startup
 //! ```
 //!
@@ -39,6 +41,7 @@ mod record_cache;
 mod record_files;
 mod rocks_scan;
 mod scrub;
+mod set_aside;
 mod snapshot_rows;
 mod snapshot_source;
 mod staging;
@@ -58,6 +61,7 @@ pub use log_db::LogDb;
 pub use open::{DiskProblem, NodeDisk};
 pub(crate) use purge::{Pace, PurgeError, wait_until};
 pub(crate) use scrub::{LOG_COLUMNS, STATE_COLUMNS, ScrubCopy, ScrubProblem, logs, scrub_log};
+pub(crate) use set_aside::SET_ASIDE;
 pub use snapshot_rows::{RowPosition, RowsSummary, resume_position};
 pub use snapshot_source::SnapshotSource;
 pub use staging::{ListedChunk, Staging, StagingProblem};

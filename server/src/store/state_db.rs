@@ -379,6 +379,15 @@ impl Store for StateRead<'_> {
         }
     }
 
+    fn has_key(&self, table: Table, key: &[u8]) -> Result<bool, StoreError> {
+        let mut found = false;
+        match self.visit_value(table, key, &mut |_| found = true) {
+            // Otherwise, uploading a damaged file again would stop the node at every start.
+            Err(error) if table == Table::Chunks => self.state.lists_chunk(key).map_err(|_| error),
+            result => result.map(|()| found),
+        }
+    }
+
     fn visit_value(&self, table: Table, key: &[u8], see: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
         match self.state.record_cache.value(table, key, self.applied) {
             Some(value) => value.as_deref().into_iter().for_each(see),

@@ -151,7 +151,7 @@ pub(crate) fn connector(tls: Option<&Tls>, node: u64) -> Connector {
         None => Connector::plaintext(),
         Some(tls) => {
             let tls = tls.clone();
-            Connector::tls(move || tls.client_config(node))
+            Connector::tls(move || tls.client_config(node)).without_proxy()
         }
     }
 }

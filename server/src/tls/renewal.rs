@@ -12,7 +12,7 @@ use std::time::Duration;
 use lectern_certs::{Authority, SigningRequest, ValidityPeriod, generate_key, is_host};
 use lectern_client::ClusterAddress;
 use lectern_setup::{files, local_operator};
-use lectern_tls::{Fingerprint, Name, Validity, read_certificates};
+use lectern_tls::{Fingerprint, Name, Validity, lacks_host, read_certificates};
 
 use super::expiry;
 use crate::certs::{NODE_DAYS, OPERATOR_DAYS};
@@ -54,7 +54,9 @@ fn renew_with(authority: &Authority, config: &Config, node: u64) -> Result<(), C
         (own, hosts, NODE_DAYS, (tls.cert.clone(), tls.key.clone())),
         (operator, Vec::new(), OPERATOR_DAYS, operator_files),
     ] {
-        if key.exists() && !is_due(&certificate, &name, days, authority, expiry::now()) {
+        let leaf = read_certificates(&certificate).unwrap_or_default().into_iter().next();
+        let is_renamed = leaf.is_some_and(|leaf| hosts.iter().any(|host| lacks_host(&leaf, host)));
+        if key.exists() && !is_renamed && !is_due(&certificate, &name, days, authority, expiry::now()) {
             continue;
         }
         // Delete the old certificate before generating a new key. Otherwise, an interruption could leave the new key

@@ -57,6 +57,14 @@ impl Cluster {
         })
     }
 
+    /// Waits until the report of `lectern-monitor doctor` contains `text`.
+    pub fn await_doctor(&self, text: &str) {
+        wait::until_ok(&format!("doctor to say {text:?}"), TIMEOUT, || {
+            let report = self.monitor().run(&["doctor"]).stdout;
+            if report.contains(text) { Ok(()) } else { Err(report) }
+        });
+    }
+
     /// Returns a `lectern-monitor` user without operator rights.
     pub fn monitor(&self) -> Person {
         Person::new("lectern-monitor", &self.path("monitor"), &self.endpoints())

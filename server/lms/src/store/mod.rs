@@ -86,6 +86,13 @@ pub trait Store {
         Ok(())
     }
 
+    /// Returns whether `key` exists. Implementations can override this to answer without the value.
+    fn has_key(&self, table: Table, key: &[u8]) -> Result<bool, StoreError> {
+        let mut found = false;
+        self.visit_value(table, key, &mut |_| found = true)?;
+        Ok(found)
+    }
+
     /// Returns up to `limit` rows with `from <= key < to`, in `order`. If `to` is `None`, there is no upper bound.
     fn range(
         &self,
@@ -114,9 +121,7 @@ pub trait StoreExt: Store {
 
     /// Returns whether `key` exists.
     fn contains(&self, table: impl Into<Table>, key: &[u8]) -> Result<bool, StoreError> {
-        let mut found = false;
-        self.visit_value(table.into(), key, &mut |_| found = true)?;
-        Ok(found)
+        self.has_key(table.into(), key)
     }
 
     /// Returns up to `limit` rows whose keys start with `prefix`, in `order`, resuming after the key `after` if given.

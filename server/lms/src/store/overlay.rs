@@ -181,6 +181,10 @@ impl Store for Overlay<'_> {
         }
     }
 
+    fn has_key(&self, table: Table, key: &[u8]) -> Result<bool, StoreError> {
+        self.changed(table, key).map_or_else(|| self.base.has_key(table, key), |(_, value)| Ok(value.is_some()))
+    }
+
     fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
         match self.changed(table, key) {
             Some((_, value)) => value.into_iter().for_each(visit),

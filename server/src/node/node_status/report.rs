@@ -1,7 +1,7 @@
 //! Builds the `status` response for this node and its peers, including notices for operators.
 
 use lectern_proto::v1::{ClusterTime, GetStatusResponse, NodeRole, NodeStatus};
-use lectern_raft::{ClockVerdict, NodeId};
+use lectern_raft::{ClockVerdict, Conflict, NodeId};
 
 use super::{
     BoardState, Peer, REFUSED_PREFIX, ReplicaView, StatusBoard, ahead_seconds, is_reachable, milliseconds_since, role,
@@ -49,6 +49,13 @@ impl StatusBoard {
         // outage.
         if state.replica.leader != 0 {
             notices.extend(extra_notices);
+        }
+        let conflicts = &state.histories.conflicts;
+        let nodes_with = |kind| conflicts.keys().copied().filter(|node| conflicts[node] == kind).collect();
+        status.rolled_back_nodes = nodes_with(Conflict::RolledBack);
+        status.forked_nodes = nodes_with(Conflict::Forked);
+        if !conflicts.is_empty() && state.replica.leader == 0 {
+            notices = vec!["a node was restored from an old copy; `lectern-monitor doctor` says what to do".into()];
         }
         notices.retain(|notice| !notice.is_empty());
         NodeStatus {

@@ -1,0 +1,44 @@
+//! Converts the history in a hello between the wire format and the replica's types.
+
+use lectern_proto::internal::v1::{Hello, NodeHistory, NodeRun, NodeSighting};
+use lectern_raft::{Conflict, History, Run, Sighting};
+
+pub(super) fn encode(history: History) -> NodeHistory {
+    let run = |Run { number, id }| Some(NodeRun { number, id });
+    let sighting = |seen: Sighting| NodeSighting {
+        incarnation: seen.incarnation,
+        run: run(seen.run),
+        applied_index: seen.applied,
+    };
+    NodeHistory {
+        run: run(history.run),
+        applied_index: history.applied_index,
+        applied_term: history.applied_term,
+        sighting: history.sighting.map(sighting),
+        rolled_back: history.conflict == Some(Conflict::RolledBack),
+        forked: history.conflict == Some(Conflict::Forked),
+    }
+}
+
+pub(super) fn decode(history: NodeHistory) -> History {
+    let sighting = |seen: NodeSighting| {
+        Some(Sighting { incarnation: seen.incarnation, run: run(seen.run?), applied: seen.applied_index })
+    };
+    let fork = history.forked.then_some(Conflict::Forked);
+    History {
+        run: history.run.map(run).unwrap_or_default(),
+        applied_index: history.applied_index,
+        applied_term: history.applied_term,
+        sighting: history.sighting.and_then(sighting),
+        conflict: history.rolled_back.then_some(Conflict::RolledBack).or(fork),
+    }
+}
+
+/// Returns the report that the sender of `hello` has applied an entry. `None` for releases before 0.4.0.
+pub(super) fn sighting(hello: &Hello, applied: u64) -> Option<Sighting> {
+    Some(Sighting { incarnation: hello.incarnation.clone(), run: run(hello.history.as_ref()?.run?), applied })
+}
+
+fn run(NodeRun { number, id }: NodeRun) -> Run {
+    Run { number, id }
+}

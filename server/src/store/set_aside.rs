@@ -1,0 +1,81 @@
+//! Keeps the data that a recovery gives up. Each folder in `set-aside/` is a complete data directory, which `inspect`
+//! and `backup` can read.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use rocksdb::checkpoint::Checkpoint;
+
+use super::data_dir::{LOCK, entries, io_error};
+use super::{DataDir, DataDirError, LogDb, StateDb, sync_dir};
+
+/// The folder in the data directory that holds the copies.
+pub(crate) const SET_ASIDE: &str = "set-aside";
+/// The folder that is being filled by a move. A repeated move continues there.
+const MOVING: &str = "moving";
+
+impl DataDir {
+    /// Returns true if the directory holds data from before a recovery.
+    pub(crate) fn has_data_set_aside(&self) -> bool {
+        entries(&self.root().join(SET_ASIDE)).is_ok_and(|copies| !copies.is_empty())
+    }
+
+    /// Returns true if `root` holds a node, or the rest of one after an interrupted [`DataDir::move_aside`].
+    pub(crate) fn can_move_aside(root: &Path) -> bool {
+        (root.join(LOCK).is_file() && root.join("log").is_dir()) || root.join(SET_ASIDE).join(MOVING).is_dir()
+    }
+
+    /// Moves the node's files into a new folder, and returns its path. A new node can then use this directory.
+    pub(crate) fn move_aside(&self) -> Result<PathBuf, DataDirError> {
+        let moving = self.root().join(SET_ASIDE).join(MOVING);
+        create_data_dir(&moving)?;
+        // The marker keeps the node from starting without some of its files. The log is moved last, because a new node
+        // could otherwise be created on top of the old state.
+        let marker = self.divergence_marker();
+        self.write_file(&marker, b"`lectern-server set-aside` was interrupted; run it again")?;
+        let mut paths = entries(self.root())?;
+        paths
+            .retain(|path| *path != marker && ![LOCK, SET_ASIDE, "lost+found"].iter().any(|name| path.ends_with(name)));
+        paths.sort_by_key(|path| *path == self.log());
+        for path in paths {
+            fs::rename(&path, moving.join(path.file_name().unwrap_or_default())).map_err(io_error(&path))?;
+        }
+        self.clear_divergence_marker()?;
+        let target = self.new_copy_path();
+        fs::rename(&moving, &target).map_err(io_error(&target))?;
+        self.sync_copy(target)
+    }
+
+    /// Copies the node's databases into a new folder, and returns its path. Large files are hard links.
+    pub(crate) fn copy_aside(&self, log: &LogDb, state: &StateDb) -> Result<PathBuf, DataDirError> {
+        let target = self.new_copy_path();
+        create_data_dir(&target)?;
+        let copy_of =
+            |path: &Path| target.join(path.strip_prefix(self.root()).expect("the path is in the data directory"));
+        fs::create_dir(target.join("state")).map_err(io_error(&target))?;
+        for (db, path) in [(&state.db, state.path()), (&*log.db, &self.log())] {
+            let copied = Checkpoint::new(db).and_then(|checkpoint| checkpoint.create_checkpoint(copy_of(path)));
+            copied.map_err(io::Error::other).map_err(io_error(&target))?;
+        }
+        for path in [self.genesis(), self.joined()].iter().filter(|path| path.exists()) {
+            fs::copy(path, copy_of(path)).map_err(io_error(path))?;
+        }
+        self.sync_copy(target)
+    }
+
+    fn new_copy_path(&self) -> PathBuf {
+        self.root().join(SET_ASIDE).join(jiff::Timestamp::now().strftime("%Y-%m-%d-%H%M%S%.3f").to_string())
+    }
+
+    fn sync_copy(&self, copy: PathBuf) -> Result<PathBuf, DataDirError> {
+        for dir in [copy.as_path(), &self.root().join(SET_ASIDE), self.root()] {
+            sync_dir(dir).map_err(io_error(dir))?;
+        }
+        Ok(copy)
+    }
+}
+
+fn create_data_dir(path: &Path) -> Result<(), DataDirError> {
+    DataDir::lock(path).map(drop)
+}

@@ -1,0 +1,68 @@
+//! Tests a cluster whose nodes are connected badly.
+
+use std::io::{Read as _, Write as _};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::thread;
+use std::time::Duration;
+
+use lectern_tests::cluster::{QUICK_MEMBERSHIP, STEADY_LEADER, make_file};
+use lectern_tests::{Class, Cluster};
+
+/// The node can call the others, so it keeps asking for votes.
+#[test]
+#[ignore = "long drill"]
+fn voter_that_hears_nobody_is_reported_and_replaced() {
+    let mut cluster = Cluster::bootstrap(3);
+    cluster.extra_config = QUICK_MEMBERSHIP.into();
+    cluster.start_all();
+    let closed = cluster.peer_address(3).replace(":7601", ":7609");
+    for node in [1, 2, 4] {
+        cluster.node_config.push((node, format!("[peers]\n3 = {closed:?}\n")));
+    }
+    for node in [1, 2] {
+        cluster.kill(node);
+        cluster.start_node(node);
+    }
+    cluster.await_doctor("Node 3 runs, but does not replicate");
+    cluster.add_node();
+    cluster.await_voters(&[1, 2, 4]);
+}
+
+/// Forwards each connection at 40 kB/s, so that a file's chunk takes longer than the shortest election timeout.
+fn start_slow_link(listen: &str, target: String) {
+    let listener = TcpListener::bind(listen).unwrap();
+    thread::spawn(move || {
+        for caller in listener.incoming().flatten() {
+            let Ok(node) = TcpStream::connect(&target) else { continue };
+            for (mut from, mut to) in [(caller.try_clone().unwrap(), node.try_clone().unwrap()), (node, caller)] {
+                thread::spawn(move || {
+                    let mut buffer = [0; 4096];
+                    while let Ok(count @ 1..) = from.read(&mut buffer)
+                        && to.write_all(&buffer[..count]).is_ok()
+                    {
+                        thread::sleep(Duration::from_micros(25 * count as u64));
+                    }
+                    let _ = to.shutdown(Shutdown::Both);
+                });
+            }
+        }
+    });
+}
+
+#[test]
+#[ignore = "long drill"]
+fn upload_does_not_delay_heartbeats() {
+    let mut cluster = Cluster::bootstrap(3);
+    let route = |node| {
+        let slow = cluster.peer_address(node).replace(":7601", ":7609");
+        start_slow_link(&slow, cluster.peer_address(node));
+        format!("{node} = {slow:?}\n")
+    };
+    cluster.extra_config = format!("{STEADY_LEADER}[peers]\n{}", [1, 2, 3].map(route).concat());
+    let class = Class::with_cluster(cluster);
+    let slides = class.cluster.path("slides.bin");
+    make_file(&slides, 256 << 10, 1);
+    let term = class.cluster.status()["term"].clone();
+    class.instructor.run(&["material", "add", "cs101", slides.to_str().unwrap()]).ok();
+    assert_eq!(class.cluster.status()["term"], term);
+}
