@@ -81,7 +81,10 @@ pub async fn run(AddArgs { kind, host, expires, print_token_only }: AddArgs, ses
     // Quote a token that contains an IPv6 address, because a shell would treat its brackets as a glob pattern.
     let quote = if token.contains('[') { "'" } else { "" };
     let host_option = if kind == Kind::Node { format!(" --host {host}") } else { String::new() };
-    let command = format!("sudo lectern-{program} join {quote}{token}{quote}{host_option}");
+    // A cluster uses port 443 because its users can reach no other, so new machines need it too.
+    let uses_443 = cluster.nodes.values().all(|node| node.status.client_address.ends_with(":443"));
+    let port_option = if uses_443 && kind != Kind::Runner { " --port 443" } else { "" };
+    let command = format!("sudo lectern-{program} join {quote}{token}{quote}{host_option}{port_option}");
     let info = response.info.unwrap_or_default();
     if session.is_json() {
         let value = json!({"token": token, "command": command, "info": tokens::describe(&info), "revoked": revoked});

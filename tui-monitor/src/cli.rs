@@ -86,7 +86,7 @@ impl Cli {
     /// but can also run without credentials.
     pub fn uses_credentials(&self) -> bool {
         match &self.command {
-            Some(Command::Status { .. } | Command::Watch { .. } | Command::Guide(_)) => false,
+            Some(Command::Status { .. } | Command::Watch { .. } | Command::Address | Command::Guide(_)) => false,
             Some(Command::Members { command }) => {
                 matches!(command, Some(MembersCommand::History | MembersCommand::Token(_)))
             }
@@ -209,6 +209,8 @@ pub enum Command {
     /// Each finding names its remedy. The exit code is 1 if there is a problem, and 0 if there are only warnings.
     /// Checking runners and tutors needs an operator's credentials.
     Doctor,
+    /// Print the address to give to new users. It names all nodes, so it works while one is down.
+    Address,
     /// Print the command with which a new machine joins as a node, a tutor or a runner.
     ///
     /// The command holds a join token, which works once. `members token` lists and revokes tokens.

@@ -7,6 +7,7 @@
 
 mod actions;
 mod add;
+mod address;
 mod admin_code;
 mod cli;
 mod doctor;

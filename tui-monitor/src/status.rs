@@ -9,7 +9,7 @@ use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};
 use crate::node_command::NodeCommand;
-use crate::{add, admin_code, doctor, members, orders, purge, screens, time, tokens};
+use crate::{add, address, admin_code, doctor, members, orders, purge, screens, time, tokens};
 
 /// The polling interval while waiting for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -19,6 +19,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
     match command {
         Command::Status { wait_leader } => status(wait_leader, &session).await,
         Command::Doctor => doctor::run(&session).await,
+        Command::Address => address::run(&session).await,
         Command::Add(args) => add::run(args, &session).await,
         Command::Watch { every } => watch(every, &session).await,
         Command::Members { command: None } => members::list(&session).await,
@@ -111,6 +112,8 @@ fn describe(cluster: &Cluster) -> String {
     let lines = with_notice.map(|(number, member)| format!("\nNode {number}: {}", text::clean(&member.status.notice)));
     let outside =
         cluster.outside.iter().map(|(number, address)| format!("\n{}", screens::non_member_warning(*number, address)));
+    let stalled = cluster.nodes.iter().filter(|(number, node)| node.reachable && !cluster.is_replicating(**number));
+    let lines = lines.chain(stalled.map(|(number, _)| format!("\nNode {number} does not replicate; run `doctor`.")));
     let level = match cluster.feature_level {
         0 => String::new(),
         level => format!("\nFeature level {level}."),

@@ -8,6 +8,9 @@ use serde_json::{Value, json};
 
 use crate::Result;
 
+/// How long after its start a node may still be unconnected to its peers.
+const CONNECTING_SECONDS: u64 = 3;
+
 /// The cluster's status, merged from its nodes' responses.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cluster {
@@ -28,6 +31,8 @@ pub struct Cluster {
     pub outside: BTreeMap<u64, String>,
     /// The state of the cluster's clock, according to the leader.
     pub time: Option<ClusterTime>,
+    /// Why a node can't connect to a peer, by the ids of the node and the peer.
+    pub broken_links: BTreeMap<(u64, u64), String>,
 }
 
 /// A member of the cluster.
@@ -104,8 +109,17 @@ impl Cluster {
         let feature_level = views.iter().map(|view| view.feature_level).max().unwrap_or(0);
         let leads = |view: &&GetStatusResponse| view.self_.as_ref().is_some_and(|own| own.node_id == view.leader_id);
         let time = views.iter().filter(leads).max_by_key(|view| view.term).and_then(|view| view.time);
-        let mut cluster =
-            Self { leader: None, term: highest, feature_level, operator, nodes, membership, outside, time };
+        let mut cluster = Self {
+            leader: None,
+            term: highest,
+            feature_level,
+            operator,
+            nodes,
+            membership,
+            outside,
+            time,
+            broken_links: broken_links(views),
+        };
         let voters = cluster.voters();
         let mut counts: BTreeMap<(u64, u64), usize> = BTreeMap::new();
         for (_, report) in reports.into_iter().filter(|(number, _)| voters.contains(number)) {
@@ -149,8 +163,22 @@ impl Cluster {
 
     /// Returns how many more nodes can fail before the majority is lost.
     pub fn failure_tolerance(&self) -> usize {
-        let (voters, up) = self.voter_counts();
-        up.saturating_sub(voters / 2 + 1)
+        let mut working = self.voters();
+        let majority = working.len() / 2 + 1;
+        working.retain(|number| self.is_replicating(*number));
+        // Two voters that can't connect can't elect each other, so only one of them counts.
+        for (from, to) in self.broken_links.keys() {
+            if working.contains(from) {
+                working.remove(to);
+            }
+        }
+        working.len().saturating_sub(majority)
+    }
+
+    /// Returns true if a node answers, and the leader doesn't report that it has stopped replicating.
+    pub fn is_replicating(&self, number: u64) -> bool {
+        self.nodes.get(&number).is_some_and(|node| node.reachable)
+            && self.member(number).is_none_or(lectern_client::is_replicating)
     }
 
     /// Returns a node's membership record, if it is known.
@@ -190,6 +218,23 @@ impl Cluster {
         }
         value
     }
+}
+
+/// Returns the connection errors between nodes that both answered.
+fn broken_links(views: &[GetStatusResponse]) -> BTreeMap<(u64, u64), String> {
+    let settled = |view: &GetStatusResponse| {
+        view.self_.as_ref().filter(|own| own.uptime_seconds >= CONNECTING_SECONDS).map(|own| own.node_id)
+    };
+    let running: BTreeSet<u64> = views.iter().filter_map(settled).collect();
+    let mut links = BTreeMap::new();
+    for view in views {
+        let Some(from) = settled(view) else { continue };
+        let is_broken = |peer: &&NodeStatus| {
+            !peer.reachable && !peer.notice.is_empty() && peer.node_id != from && running.contains(&peer.node_id)
+        };
+        links.extend(view.nodes.iter().filter(is_broken).map(|peer| ((from, peer.node_id), peer.notice.clone())));
+    }
+    links
 }
 
 /// Returns the membership from the most up-to-date response. The response with the newest epoch wins, since nodes that

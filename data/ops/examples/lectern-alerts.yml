@@ -19,6 +19,42 @@ groups:
           summary: "{{ $labels.instance }} hears of no leader"
           description: "This node is cut off, or a majority is missing and no changes are accepted. See `lectern-monitor status`."
 
+      - alert: LecternNotReplicating
+        expr: lectern_membership_not_replicating > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A member does not replicate from {{ $labels.instance }}"
+          description: "It can't replace another node, even if it runs. See `lectern-monitor doctor`."
+
+      - alert: LecternLostHistory
+        expr: lectern_history_conflicts > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows of a node that was restored from an old copy"
+          description: "Keep all data directories. See `lectern-monitor doctor`."
+
+      - alert: LecternDiskDamaged
+        expr: lectern_disk_damaged > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has a damaged file"
+          description: "See `lectern-monitor doctor`."
+
+      - alert: LecternBackupDamaged
+        expr: lectern_backup_damaged > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup of {{ $labels.instance }} failed its verification"
+          description: "`systemctl start lectern-backup` replaces damaged files. Check both disks."
+
+      - alert: LecternPanics
+        expr: increase(lectern_panics_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A call to {{ $labels.instance }} met a bug"
+          description: "Only that call failed. Please report the backtrace in the node's log."
+
       - alert: LecternNodeBehind
         expr: max by (job) (lectern_raft_commit_index) - on (job) group_right () lectern_raft_applied_index > 10000
         for: 10m
@@ -32,7 +68,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} read damaged data"
-          description: "The node checks its whole disk now and stops if it finds damage. Check the disk, then replace the node."
+          description: "The node checks its whole disk now. `lectern-monitor doctor` shows the result."
 
       - alert: LecternScrubOverdue
         expr: time() - lectern_scrub_finished_seconds > 14 * 86400

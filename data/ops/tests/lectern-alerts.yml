@@ -46,3 +46,17 @@ tests:
             exp_annotations:
               summary: "n2 hears of no leader"
               description: "This node is cut off, or a majority is missing and no changes are accepted. See `lectern-monitor status`."
+
+  - name: A member that stops replicating is reported, unless it only restarts.
+    interval: 1m
+    input_series:
+      - {series: 'lectern_membership_not_replicating{job="lectern",instance="n1"}', values: '0+0x4 1 0+0x3 1+0x10'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: LecternNotReplicating, exp_alerts: []}
+      - eval_time: 20m
+        alertname: LecternNotReplicating
+        exp_alerts:
+          - exp_labels: {job: lectern, instance: n1, severity: critical}
+            exp_annotations:
+              summary: "A member does not replicate from n1"
+              description: "It can't replace another node, even if it runs. See `lectern-monitor doctor`."

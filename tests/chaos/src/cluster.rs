@@ -350,6 +350,41 @@ impl Cluster {
         Ok(())
     }
 
+    /// Copies a stopped node's data directory.
+    pub fn copy_data(&self, node: u32) -> Result<(), String> {
+        let data = self.data(self.addresses.slot(node));
+        run("cp", &["-aT", &data.display().to_string(), &data.with_extension("old").display().to_string()]).map(drop)
+    }
+
+    /// Puts the copy in the place of a stopped node's data directory, and allows the node to exit.
+    pub fn roll_back(&mut self, node: u32) -> Result<(), String> {
+        let data = self.data(self.addresses.slot(node));
+        self.node(node).may_exit = true;
+        fs::rename(&data, data.with_extension("own"))
+            .and_then(|()| fs::rename(data.with_extension("old"), &data))
+            .map_err(|error| format!("{}: {error}", data.display()))
+    }
+
+    /// Deletes the copy, and gives the node its own data directory back if it was rolled back.
+    pub fn undo_roll_back(&mut self, node: u32) -> Result<(), String> {
+        let data = self.data(self.addresses.slot(node));
+        let _may_be_missing = fs::remove_dir_all(data.with_extension("old"));
+        let own = data.with_extension("own");
+        if !own.exists() {
+            return Ok(());
+        }
+        self.kill(node)?;
+        self.disallow_exit(node);
+        fs::remove_dir_all(&data)
+            .and_then(|()| fs::rename(own, &data))
+            .map_err(|error| format!("{}: {error}", data.display()))
+    }
+
+    /// Returns the end of a node's log.
+    pub fn log_tail(&self, node: u32) -> String {
+        self.tail(self.addresses.slot(node))
+    }
+
     /// Simulates a full disk by shrinking the node's tmpfs to just above its current usage.
     pub fn fill_disk(&mut self, node: u32) -> Result<(), String> {
         if !self.isolated {

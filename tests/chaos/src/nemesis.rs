@@ -3,6 +3,8 @@
 //! To add a fault, add a variant to [`Kind`] and a match arm to `inject`. If the fault needs a new way of healing, also
 //! add a variant to `Undo`. Node replacement is in the `replacement` module.
 
+mod older_disks;
+mod promise;
 mod replacement;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -123,6 +125,10 @@ impl<S: Service> Nemesis<S> {
             return;
         }
         tokio::time::sleep(episode.hold).await;
+        let mut dice = Dice::new(episode.faults[0].seed, 1);
+        if episode.faults.iter().all(|fault| promise::holds_under(fault.kind)) {
+            self.sometimes_test_promise(&mut dice).await;
+        }
         let affected: BTreeSet<u32> =
             active.iter().flat_map(|active_fault| active_fault.affected.iter().copied()).collect();
         while let Some(active_fault) = active.pop() {
@@ -134,6 +140,7 @@ impl<S: Service> Nemesis<S> {
             self.world.pulse.record_majority_outage(since, self.world.clock.now());
         }
         self.log("healed");
+        self.sometimes_test_promise(&mut dice).await;
     }
 
     fn log(&self, message: &str) {
@@ -186,6 +193,7 @@ impl<S: Service> Nemesis<S> {
             Kind::ClockJump => self.jump_clock(&mut dice).await,
             Kind::RollingRestart => self.restart_all(&mut dice).await,
             Kind::RollingReplacement => self.replace_all().await,
+            Kind::OlderDisks => self.restore_older_disks(&mut dice).await,
         }
     }
 
@@ -338,6 +346,26 @@ impl<S: Service> Nemesis<S> {
         None
     }
 
+    /// Waits until each of `nodes` has applied an entry beyond the present end of all their logs.
+    async fn await_new_entry(&self, nodes: &[u32]) -> Result<(), String> {
+        let begun = Instant::now();
+        let mut last = None;
+        while begun.elapsed() < NODE_TIMEOUT {
+            let mut statuses = Vec::new();
+            for node in nodes {
+                statuses.extend(self.nodes.status(*node).await.and_then(|status| status.self_));
+            }
+            if statuses.len() == nodes.len() {
+                last = last.or_else(|| statuses.iter().map(|status| status.last_index).max());
+                if statuses.iter().all(|status| Some(status.applied_index) > last) {
+                    return Ok(());
+                }
+            }
+            tokio::time::sleep(POLL_INTERVAL * 5).await;
+        }
+        Err(format!("{} applied nothing new within {NODE_TIMEOUT:?}", format_nodes(nodes)))
+    }
+
     /// Waits until a node responds to a status request.
     async fn await_status(&self, node: u32) -> Result<(), String> {
         let begun = Instant::now();
@@ -395,6 +423,7 @@ impl<S: Service> Nemesis<S> {
         for node in 1..=self.nodes.count() {
             let mut cluster = lock(&self.cluster);
             cluster.set_clock(node, 0)?;
+            cluster.undo_roll_back(node)?;
             cluster.pause(node, false)?;
             cluster.free_disk(node)?;
             cluster.start(node)?;

@@ -44,11 +44,13 @@ pub enum Kind {
     RollingRestart,
     /// Replaces the nodes one at a time. Each old node is removed after its replacement has joined.
     RollingReplacement,
+    /// Starts some nodes on older copies of their disks. They must stop, and later get their own disks back.
+    OlderDisks,
 }
 
 impl Kind {
     /// Every kind of fault.
-    pub const ALL: [Self; 16] = [
+    pub const ALL: [Self; 17] = [
         Self::KillLeader,
         Self::KillOne,
         Self::KillMajority,
@@ -65,6 +67,7 @@ impl Kind {
         Self::ClockJump,
         Self::RollingRestart,
         Self::RollingReplacement,
+        Self::OlderDisks,
     ];
 
     /// Returns the name used in reports and for `--faults`.
@@ -86,6 +89,7 @@ impl Kind {
             Self::ClockJump => "clock_jump",
             Self::RollingRestart => "rolling_restart",
             Self::RollingReplacement => "rolling_replacement",
+            Self::OlderDisks => "older_disks",
         }
     }
 
@@ -104,14 +108,14 @@ impl Kind {
             Self::Loss => 3,
             Self::Delay => 4,
             Self::ClockJump => 5,
-            Self::RollingReplacement => 6,
+            Self::RollingReplacement | Self::OlderDisks => 6,
         }
     }
 
     /// Returns true if this fault must not overlap with any other. Replacement renumbers the nodes, so an overlapping
-    /// fault would be healed on the wrong node.
+    /// fault would be healed on the wrong node. Older disks are only noticed while another node can be reached.
     fn is_exclusive(self) -> bool {
-        self == Self::RollingReplacement
+        matches!(self, Self::RollingReplacement | Self::OlderDisks)
     }
 
     fn can_overlap(self, other: Self) -> bool {

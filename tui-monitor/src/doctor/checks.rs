@@ -87,16 +87,19 @@ fn days(ms: i64) -> String {
 fn nodes(facts: &Facts, report: &mut Report) -> String {
     let cluster = &facts.cluster;
     let (voters, up) = cluster.voter_counts();
+    let rolled_back = lost_history(facts, report);
     if cluster.leader.is_none() {
-        let remedy = if up * 2 > voters {
+        let remedy = if !rolled_back.is_empty() {
+            "See the findings about old copies."
+        } else if up * 2 > voters {
             "An election takes a second, so check again. If it lasts, see the other findings."
         } else {
             "Start the other nodes. If they are gone for good, see `lectern-server recover --help`."
         };
         report.add(Level::Problem, format!("There is no leader; {up} of {voters} voters can be reached."), remedy);
     }
-    for (number, node) in &cluster.nodes {
-        let NodeStatus { client_address, notice, .. } = &node.status;
+    for (number, node) in cluster.nodes.iter().filter(|(number, _)| !rolled_back.contains(number)) {
+        let NodeStatus { client_address, notice, damage, .. } = &node.status;
         if !node.reachable {
             let is_joining = cluster.member_status(*number) == Some(MemberStanding::Joining);
             let (level, state) = if is_joining {
@@ -109,7 +112,10 @@ fn nodes(facts: &Facts, report: &mut Report) -> String {
                  `lectern-monitor remove {number}`."
             );
             report.add(level, format!("Node {number} ({client_address}) {state}."), remedy);
-        } else if !notice.is_empty() {
+            continue;
+        }
+        replication(facts, &node.status, report);
+        if !notice.is_empty() && notice != damage {
             let remedy = format!("`journalctl -u lectern` on node {number} has the details.");
             report.add(Level::Warning, format!("Node {number} reports: {notice}."), remedy);
         }
@@ -128,6 +134,59 @@ fn nodes(facts: &Facts, report: &mut Report) -> String {
             "{count} are up, and the cluster survives the loss of {}. Leader: node {leader}.",
             cluster.failure_tolerance()
         ),
+    }
+}
+
+/// Reports nodes whose histories differ. Returns the nodes that were restored from old copies.
+fn lost_history(facts: &Facts, report: &mut Report) -> BTreeSet<u64> {
+    let cluster = &facts.cluster;
+    let mut rolled_back: BTreeSet<u64> = facts.answers().flat_map(|node| node.rolled_back_nodes.clone()).collect();
+    rolled_back.retain(|node| cluster.nodes.contains_key(node));
+    let voters = cluster.voters();
+    let has_majority = voters.difference(&rolled_back).count() * 2 > voters.len();
+    for node in &rolled_back {
+        let first = if has_majority {
+            format!("Run `lectern-monitor remove {node}`.")
+        } else {
+            "Stop all nodes, and run `lectern-server recover` on one that was not restored.".into()
+        };
+        report.add(
+            Level::Problem,
+            format!("Node {node} was restored from an old copy, and lacks acknowledged changes."),
+            format!("{first} Then run `lectern-server set-aside` on node {node}, and let it join again."),
+        );
+    }
+    let mut forks = BTreeSet::new();
+    for NodeStatus { node_id, forked_nodes, .. } in facts.answers() {
+        forks.extend(forked_nodes.iter().map(|other| (*node_id.min(other), *node_id.max(other))));
+    }
+    for (one, other) in forks.iter().filter(|(one, other)| !rolled_back.contains(one) && !rolled_back.contains(other)) {
+        report.add(
+            Level::Problem,
+            format!("Nodes {one} and {other} hold different acknowledged changes, and refuse each other."),
+            "Stop all nodes, and run `lectern-server recover` on the one whose history should continue. Keep the data \
+             of the others with `lectern-server set-aside`, and let them join again.",
+        );
+    }
+    rolled_back
+}
+
+/// Reports a node that answers `doctor`, but that the leader or another node can't work with.
+fn replication(facts: &Facts, node: &NodeStatus, report: &mut Report) {
+    let cluster = &facts.cluster;
+    let NodeStatus { node_id, peer_address, .. } = node;
+    let is_joining = |number| cluster.member_status(number) == Some(MemberStanding::Joining);
+    if is_joining(*node_id) {
+        return;
+    }
+    let mut links = cluster.broken_links.iter();
+    let link = links.find(|((from, to), _)| to == node_id && cluster.is_replicating(*from) && !is_joining(*from));
+    let link = link.map(|((from, _), why)| format!("Node {from} can't connect to node {node_id}: {why}."));
+    let stalled = (!cluster.is_replicating(*node_id)).then(|| format!("Node {node_id} runs, but does not replicate."));
+    let sentences: Vec<String> = stalled.into_iter().chain(link).collect();
+    if !sentences.is_empty() {
+        let remedy = format!("Check its disk, and that {peer_address} and the other nodes can reach each other.");
+        report.add(Level::Problem, sentences.join(" "), remedy);
     }
 }
 
@@ -198,6 +257,18 @@ fn not_reported(report: &mut Report) -> String {
 }
 
 fn disks(facts: &Facts, report: &mut Report) -> String {
+    for NodeStatus { node_id, damage, .. } in facts.answers().filter(|node| !node.damage.is_empty()) {
+        let remedy = if facts.cluster.voters().iter().all(|voter| voter == node_id) {
+            "Check the disk, and restore a backup: `lectern-server restore --help`.".into()
+        } else {
+            format!("Check the disk, run `lectern-monitor remove {node_id}`, and let the machine join again.")
+        };
+        report.add(Level::Problem, format!("On node {node_id}, {damage}."), remedy);
+    }
+    for (node, _) in facts.maintenance().filter(|(_, it)| it.has_data_set_aside) {
+        let message = format!("Node {node} keeps data from before a recovery, which deletions don't reach.");
+        report.add(Level::Warning, message, "When you no longer need it, delete set-aside/ in its data directory.");
+    }
     let measured = || facts.answers().filter(|node| node.disk_total_bytes > 0);
     for node in measured() {
         let NodeStatus { node_id, disk_free_bytes: free, disk_reserve_bytes: reserve, disk_total_bytes: total, .. } =
@@ -215,6 +286,10 @@ fn disks(facts: &Facts, report: &mut Report) -> String {
 }
 
 fn backups(facts: &Facts, report: &mut Report) -> String {
+    for (node, _) in facts.maintenance().filter(|(_, it)| it.backup_damaged) {
+        let remedy = "Check both disks. `systemctl start lectern-backup` on that node replaces damaged files.";
+        report.add(Level::Problem, format!("The backup of node {node} failed its verification."), remedy);
+    }
     let set_up = "On a node: `sudo lectern-server setup --host NAME --backup-to DIR`";
     let made = facts.maintenance().filter_map(|(node, it)| Some((it.last_backup_at_ms?, node, it.backup_shares_disk)));
     let Some((at_ms, node, shares_disk)) = made.max() else {
@@ -296,7 +371,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use lectern_cli::cluster::{Cluster, Member};
-    use lectern_proto::v1::{ClusterTime, ListWorkersResponse};
+    use lectern_proto::v1::{self, ClusterTime, ListWorkersResponse};
 
     use super::*;
 
@@ -311,6 +386,7 @@ mod tests {
                 has_ca_key: true,
                 last_backup_at_ms: (node_id == 1).then_some(NOW - HOUR_MS),
                 backup_shares_disk: false,
+                ..MaintenanceStatus::default()
             });
             let (disk_free_bytes, disk_total_bytes, disk_reserve_bytes) = (50 << 30, 100 << 30, 1 << 30);
             let version = "0.3.0".into();
@@ -364,7 +440,14 @@ mod tests {
     fn each_fault_is_reported_exactly_once() {
         use Level::{Problem, Warning};
         type Fault = fn(&mut Facts);
-        let faults: [(Fault, &str, Level, &str); 19] = [
+        let faults: [(Fault, &str, Level, &str); 26] = [
+            (|it| it.cluster.membership = Some(stalled(3)), "nodes", Problem, "reach each other"),
+            (|it| drop(it.cluster.broken_links.insert((2, 3), "refused".into())), "nodes", Problem, "reach each other"),
+            (|it| node(it).rolled_back_nodes = vec![3], "nodes", Problem, "remove 3"),
+            (|it| node(it).forked_nodes = vec![3], "nodes", Problem, "recover"),
+            (|it| node(it).damage = "9.blob is damaged".into(), "disks", Problem, "remove 1"),
+            (|it| maintenance(it).has_data_set_aside = true, "disks", Warning, "set-aside"),
+            (|it| maintenance(it).backup_damaged = true, "backups", Problem, "replaces"),
             (|it| it.cluster.nodes.get_mut(&3).unwrap().reachable = false, "nodes", Problem, "remove 3"),
             (|it| it.cluster.leader = None, "nodes", Problem, "election"),
             (|it| node(it).clock_offset_seconds = Some(-2.0), "clocks", Problem, "NTP"),
@@ -401,5 +484,23 @@ mod tests {
         facts.cluster.nodes.values_mut().for_each(|node| node.status.maintenance = None);
         let unchecked = all(&facts).into_iter().filter(|finding| finding.message.starts_with("Not checked"));
         assert_eq!(unchecked.map(|it| it.check).collect::<Vec<_>>(), ["certificates", "backups", "runners", "tutors"]);
+    }
+
+    fn stalled(node_id: u64) -> v1::Membership {
+        let member = v1::Member {
+            node_id,
+            standing: MemberStanding::Voter.into(),
+            silent_ms: Some(9_000),
+            ..Default::default()
+        };
+        v1::Membership { members: vec![member], ..Default::default() }
+    }
+
+    #[test]
+    fn only_connected_and_replicating_voters_can_replace_another() {
+        let cluster = healthy().cluster;
+        assert_eq!(cluster.failure_tolerance(), 1);
+        assert_eq!(Cluster { membership: Some(stalled(3)), ..cluster.clone() }.failure_tolerance(), 0);
+        assert_eq!(Cluster { broken_links: [((2, 3), String::new())].into(), ..cluster }.failure_tolerance(), 0);
     }
 }

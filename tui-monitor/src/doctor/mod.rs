@@ -103,6 +103,7 @@ async fn probe(tutor: &WorkerStatus, trust: &Trust) -> std::result::Result<(), S
         Some(tls) => Connector::tls(move || tls.config()),
         None => Connector::plaintext(),
     };
+    connector.resolve(&tutor.address).await;
     match tokio::time::timeout(PROBE_TIMEOUT, connector.connect(&address.host, address.port)).await {
         Ok(connected) => connected.map(drop).map_err(|error| error.to_string()),
         Err(_) => Err("it timed out".into()),

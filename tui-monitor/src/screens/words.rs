@@ -33,6 +33,7 @@ pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
         return (format!("No node is reachable ({}). Retrying.", why.unwrap_or_default()), theme.bad);
     }
     let Some(leader) = cluster.leader else { return (no_leader(cluster), theme.bad) };
+    let up = cluster.nodes.keys().filter(|number| cluster.is_replicating(**number)).count();
     let count = match all {
         1 => "The only node is up.".into(),
         2 if up == all => "Both nodes are up.".into(),

@@ -1,6 +1,6 @@
 //! Turns a node's status response into a summary of the cluster's health that students and staff can understand.
 
-use lectern_client::StatusSample;
+use lectern_client::{StatusSample, is_replicating};
 use lectern_proto::v1::{MemberStanding, NodeRole, NodeStatus};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -8,8 +8,6 @@ use ratatui::text::{Line, Span};
 use crate::render_context::{Glyphs, RenderContext};
 use crate::text;
 
-/// A node counts as down if the leader hasn't heard from it for this long, even if its connection is still open.
-const MAX_SILENCE_MS: u64 = 2_000;
 /// A follower counts as catching up if it lacks more log entries than this.
 const MAX_LAG: u64 = 1_000;
 /// The title line has a dot for each server, unless there are more servers than this.
@@ -171,7 +169,7 @@ fn server(node: &NodeStatus, sample: &StatusSample) -> Server {
     let member = members.find(|member| member.node_id == node.node_id);
     let votes = node.role() != NodeRole::Learner
         && member.is_none_or(|member| matches!(member.standing(), MemberStanding::Voter | MemberStanding::Leaving));
-    let is_silent = member.and_then(|member| member.silent_ms).is_some_and(|ms| ms >= MAX_SILENCE_MS);
+    let is_silent = !member.is_none_or(is_replicating);
     // Only the leader knows how far each follower's log has been replicated. It reports 0 for a follower that hasn't
     // replied yet.
     let from_leader = status.self_.as_ref().filter(|own| own.node_id == status.leader_id);
