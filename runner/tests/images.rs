@@ -28,6 +28,7 @@ fn image(fixture: &Fixture, arguments: &[&str]) -> Result<Value, String> {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn checker_runs_in_docker_and_oci_images() {
     let (fixture, files) = with_image("greet; [ -e /deleted ] || echo deleted; [ -e /usr/bin/git ] || echo alone");
     for file in &files {
@@ -39,6 +40,7 @@ fn checker_runs_in_docker_and_oci_images() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn only_changes_from_setup_persist() {
     let (fixture, [file, _]) =
         with_image("cat /etc/file /kept; echo changed | sudo -E env A=1 bash -c 'cat > /etc/file'");
@@ -50,6 +52,7 @@ fn only_changes_from_setup_persist() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn image_has_no_network_or_host_files() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
@@ -62,12 +65,14 @@ fn image_has_no_network_or_host_files() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn disk_limit_covers_writes_to_system_folders() {
     let (fixture, [file, _]) = with_image("for i in {1..11}; do head -c 100M /dev/zero > /etc/$i; done; sleep 600");
     assert_eq!(fixture.check(&["--image", &file]).run_info["limit"], "files");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn writing_to_system_folders_does_not_change_host() {
     let files = "/lectern-x /etc/lectern-x /usr/local/bin/lectern-x /opt/lectern-x";
     let script =
@@ -81,6 +86,7 @@ fn writing_to_system_folders_does_not_change_host() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn sandboxed_script_can_create_a_user() {
     if !rustix::process::getuid().is_root() {
         return crate::skip::skip("only root's sandboxes have several users");
@@ -90,6 +96,7 @@ fn sandboxed_script_can_create_a_user() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn non_root_user_runs_image() {
     if !rustix::process::getuid().is_root() {
         // If the suite is already running as a non-root user, the other tests cover this case.
@@ -105,6 +112,7 @@ fn non_root_user_runs_image() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn default_image_is_used_until_it_is_removed() {
     let (fixture, [file, _]) = with_image("echo ${GREETING:-host}");
     let id = image(&fixture, &["install", &file, "--name", "default"]).unwrap()["id"].clone();
@@ -117,6 +125,7 @@ fn default_image_is_used_until_it_is_removed() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn damaged_image_cannot_be_installed() {
     let (fixture, [file, _]) = with_image("");
     let mut bytes = fs::read(&file).unwrap();
@@ -140,6 +149,7 @@ impl Drop for Registry {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn pinned_image_is_unchanged_when_its_tag_moves() {
     let (fixture, _) = with_image("greet");
     let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();

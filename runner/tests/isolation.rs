@@ -24,6 +24,7 @@ fn assert_stopped(run: &RunOutput, limit: &str) {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn endless_loop_is_stopped_by_cpu_limit() {
     let began = Instant::now();
     assert_stopped(&check("while :; do :; done", &["--cpu", "1s"]), "cpu");
@@ -32,22 +33,26 @@ fn endless_loop_is_stopped_by_cpu_limit() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn cpu_limit_covers_all_processes() {
     let many = "for _ in 1 2 3 4; do (while :; do (for i in {1..2000}; do :; done); done) & done; wait";
     assert_stopped(&check(many, &["--cpu", "2s"]), "cpu");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn wall_limit_stops_sleeping_program() {
     assert_stopped(&check("sleep 600", &["--wall", "1s"]), "wall");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn fork_bomb_is_stopped_by_process_limit() {
     assert_stopped(&check("bomb() { bomb | bomb & }; bomb; sleep 600", &["--processes", "64"]), "processes");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn memory_limit_covers_all_processes() {
     // Each process holds 40 MB, which is under the limit. All eight together exceed it.
     let script =
@@ -56,11 +61,13 @@ fn memory_limit_covers_all_processes() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn memory_limit_stops_single_large_allocation() {
     assert_stopped(&check("dd if=/dev/zero bs=2G count=1 | sleep 600", &["--memory", "128"]), "memory");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn huge_output_is_truncated_with_note() {
     let run = check("head -c 10G /dev/zero; echo the end", &[]);
     assert_eq!(run.score(), "1", "{}", run.last_line);
@@ -69,6 +76,7 @@ fn huge_output_is_truncated_with_note() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn disk_limit_stops_huge_writes() {
     let write = "for i in {1..100}; do head -c 100M /dev/zero > file$i || exit; done";
     assert_stopped(&check(write, &[]), "files");
@@ -76,12 +84,14 @@ fn disk_limit_stops_huge_writes() {
 
 /// If a checker copies a student's huge output into `results.json`, the checker must not be reported as broken.
 #[test]
+#[ignore = "needs bubblewrap"]
 fn oversized_result_is_reported_as_exceeding_file_limit() {
     let fixture = Fixture::new().autograder("bash submission/main.sh > results/results.json");
     assert_stopped(&fixture.submission("main.sh", "head -c 20M /dev/zero").check(&[]), "files");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn sandbox_cannot_reach_host_loopback() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
@@ -92,6 +102,7 @@ fn sandbox_cannot_reach_host_loopback() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn hides_host_files_processes_and_variables() {
     let fixture = Fixture::new();
     fs::write(fixture.path("secret"), "secret").unwrap();
@@ -108,6 +119,7 @@ fn hides_host_files_processes_and_variables() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn student_symlinks_are_not_followed() {
     let fixture = Fixture::new();
     fs::write(fixture.path("secret"), r#"{"score": 987654}"#).unwrap();
@@ -124,6 +136,7 @@ fn student_symlinks_are_not_followed() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn lectern_check_confines_the_program() {
     let forge = r#"read line; echo "got $line"
         cat /autograder/source/expected; cat /autograder/run_autograder
@@ -179,6 +192,7 @@ fn forgeable_output_tests_are_not_protected() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn expected_outputs_are_not_in_the_sandbox() {
     let list = json!({"tests": [{"name": "a", "run": "bash main.sh", "output": "the answer", "comparison": "exact", "points": 5}]});
     let run = Fixture::new()
@@ -192,6 +206,7 @@ fn expected_outputs_are_not_in_the_sandbox() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn refuses_missing_or_outdated_bubblewrap() {
     let fixture = Fixture::new().autograder(RUN).submission("main.sh", "echo ran");
     let old = fixture.path("bwrap");
@@ -206,6 +221,7 @@ fn refuses_missing_or_outdated_bubblewrap() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn runs_as_non_root_user() {
     if !rustix::process::getuid().is_root() {
         // If the suite is already running as a non-root user, the other tests cover this case.
@@ -225,6 +241,7 @@ fn runs_as_non_root_user() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn deeply_nested_folders_stop_the_run() {
     let fixture = Fixture::new().autograder("cd /tmp; mkdir -p $(printf 'd/%.0s' $(seq 1500)); sleep 600");
     let said = fixture.check(&[]);

@@ -41,6 +41,7 @@ fn serve_index() -> String {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn environment_keeps_packages_but_not_solution() {
     if !Path::new("/usr/bin/pip3").exists() {
         return crate::skip::skip("/usr/bin/pip3 is missing");
@@ -71,6 +72,7 @@ fn environment_keeps_packages_but_not_solution() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn corrected_tests_reuse_approved_setup() {
     let fixture = Fixture::new()
         .bundle(

@@ -20,6 +20,7 @@ fn assert_fails(fixture: &Fixture, expected: &str) {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_tool_in_classroom_bundle_is_reported() {
     assert_fails(&classroom("", "no-such-tool hello.sh"), "no `no-such-tool`");
     assert_fails(&classroom("no-such-tool hello.sh 2>/dev/null", "sh hello.sh"), "no `no-such-tool`");
@@ -27,6 +28,7 @@ fn missing_tool_in_classroom_bundle_is_reported() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_tool_in_gradescope_bundle_is_reported() {
     for command in [
         "if grep -q Hello submission/hello.sh; then no-such-tool 2>/dev/null; fi",
@@ -41,29 +43,34 @@ fn missing_tool_in_gradescope_bundle_is_reported() {
 /// A missing interpreter must be reported as a failure of the checker, not as an error of the runner. The runner pauses
 /// itself after three errors of its own.
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_interpreter_is_reported() {
     assert_fails(&Fixture::new().bundle("run_autograder", "#!/usr/bin/no-such-tool\n"), "no `/usr/bin/no-such-tool`");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_tool_in_autolab_bundle_is_reported() {
     let makefile = "all:\n\t-@no-such-tool hello.c\n\t@echo '{\"scores\": {\"Correctness\": 0}}'\n";
     assert_fails(&Fixture::new().bundle("autograde-Makefile", makefile).submission("hello.c", ""), "no `no-such-tool`");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_tool_in_autolab_archive_is_reported() {
     let driver = "[ -s answer ] && no-such-tool answer\necho '{scores: {Sum: 0}}'";
     assert_fails(&Fixture::new().lab("autograde-Makefile", driver).submission("answer", "42"), "no `no-such-tool`");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn failed_download_is_reported() {
     let fixture = classroom("git clone -q https://example.invalid/tests 2>/dev/null", "sh hello.sh");
     assert_fails(&fixture, "download failed: `git clone");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_manifest_is_not_a_failed_download() {
     for (tool, arguments) in [("pip", "install -r requirements.txt"), ("pip", "install -e ."), ("npm", "ci")] {
         let setup = format!("command -v {tool} && {tool} {arguments} || true");
@@ -72,6 +79,7 @@ fn missing_manifest_is_not_a_failed_download() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn student_cannot_fake_a_checker_failure() {
     let script = "echo 'sh: 1: gcc: not found'; git clone https://example.invalid/x; no-such-tool";
     assert_eq!(classroom("", "sh hello.sh").submission("hello.sh", script).check(&[]).score(), "0");
@@ -80,6 +88,7 @@ fn student_cannot_fake_a_checker_failure() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_tool_is_ignored_if_not_needed() {
     let script = format!("[ -n \"$DEBUG\" ] && no-such-tool\ncommand -v other-tool && other-tool\n{ZERO}");
     assert_eq!(Fixture::new().autograder(&script).check(&[]).score(), "0");
@@ -87,6 +96,7 @@ fn missing_tool_is_ignored_if_not_needed() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn tool_added_to_path_during_run_is_found() {
     let install = "mkdir /tmp/bin; echo '#!/bin/sh' > /tmp/bin/late-tool; chmod +x /tmp/bin/late-tool";
     let script = format!("{install}\nPATH+=:/tmp/bin\nlate-tool && {ZERO}");
@@ -94,6 +104,7 @@ fn tool_added_to_path_during_run_is_found() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_path_or_module_is_ignored_if_unused() {
     let script = format!(
         "[ -n \"$DEBUG\" ] && /usr/bin/no-such-tool\nlint() {{ python3 -m check50; }}\nsh submission/hello.sh\n{ZERO}"
@@ -103,6 +114,7 @@ fn missing_path_or_module_is_ignored_if_unused() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn missing_python_module_is_reported() {
     let script = format!("grep -q Hello submission/hello.sh && python3 -m check50 2>/dev/null\n{ZERO}");
     assert_fails(&Fixture::new().autograder(&script).submission("hello.sh", "echo Hello"), "no `check50`");
@@ -110,12 +122,14 @@ fn missing_python_module_is_reported() {
 
 /// The download only starts if the submission has the right content, so the trial run on empty files can't detect it.
 #[test]
+#[ignore = "needs bubblewrap"]
 fn failed_download_that_depends_on_submission_is_reported() {
     let fixture = classroom("grep -q Hello hello.sh && ./pip install six", "sh hello.sh");
     assert_fails(&fixture.bundle("pip", "#!/bin/sh\necho No matching distribution found; exit 1"), "download failed");
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn failed_download_of_indirectly_listed_package_is_reported() {
     let pip = "#!/bin/sh\nif [ -s deps ]; then echo No matching distribution found; exit 1; fi";
     for (setup, requirements) in [

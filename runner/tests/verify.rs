@@ -27,12 +27,14 @@ fn problems(solution: &str, starter: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn solution_must_get_full_points() {
     assert_eq!(problems("echo 5", "echo 0"), [""; 0]);
     assert_eq!(problems("echo 4", "echo 0"), ["the solution gets 4 of 5 points"]);
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn starter_must_finish_without_full_points() {
     assert_eq!(problems("echo 5", "exit 1"), ["the starter code gets no result, because the tests fail"]);
     assert_eq!(problems("echo 5", "for n in $(seq 40); do sleep 9 & done; wait"), ["the starter code reaches a limit"]);
@@ -40,6 +42,7 @@ fn starter_must_finish_without_full_points() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn two_runs_must_agree() {
     let random =
         "echo $((5 + 0x$(head -c4 /proc/sys/kernel/random/uuid))).$((0x$(head -c3 /proc/sys/kernel/random/uuid)))";
@@ -48,6 +51,7 @@ fn two_runs_must_agree() {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn expected_test_must_exist() {
     let fixture = Fixture::new().autograder(TESTS).submission("work", "echo 5");
     for (name, code) in [("hours", 0), ("huors", 1)] {

@@ -106,6 +106,7 @@ fn submit_file(class: &Class, seed: u32) -> RunResult {
 
 /// When a disk's free space falls below the reserved amount, text submissions, grades and deletions still work.
 #[test]
+#[ignore = "needs root"]
 fn only_files_are_refused_when_disk_space_is_low() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
@@ -155,6 +156,7 @@ fn fill_disk(path: &Path) {
 
 /// The node's last message tells the operator to free some space. The node catches up again once there is enough space.
 #[test]
+#[ignore = "needs root"]
 fn node_with_full_disk_is_down_until_space_is_freed() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
@@ -189,11 +191,13 @@ fn node_with_full_disk_is_down_until_space_is_freed() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn startup_deletes_partial_snapshot_on_full_disk() {
     assert_startup_deletes("staging/partial");
 }
 
 #[test]
+#[ignore = "needs root"]
 fn startup_deletes_backup_checkpoint_on_full_disk() {
     assert_startup_deletes("backup/01ARZ3NDEKTSV4RRFFQ69G5FAV");
 }

@@ -212,6 +212,7 @@ fn install_nbgrader_sample(to: &Path) -> Option<PathBuf> {
 
 /// Fetched submissions have nbgrader's layout, and nbgrader's grades and feedback can be uploaded.
 #[test]
+#[ignore = "needs python3"]
 fn submissions_can_be_graded_with_nbgrader() {
     let class = Class::shared();
     let Some(sample) = install_nbgrader_sample(&class.cluster.path("problem-set-pip")) else { return };
@@ -301,6 +302,7 @@ fn export(person: &Person, course: &str, to: &Path) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn exported_course_can_be_imported_into_another_cluster() {
     let class = Class::with_nodes(1);
     populate_course(&class);
@@ -347,6 +349,7 @@ fn exported_course_can_be_imported_into_another_cluster() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn course_export_includes_submissions_and_feedback() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);

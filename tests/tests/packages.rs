@@ -106,6 +106,7 @@ impl Drop for UnprivilegedUser {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn installed_demo_runs_without_root() {
     let packages = Packages::build();
     packages.run("cd packages && sha256sum --check --strict SHA256SUMS").ok();

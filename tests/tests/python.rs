@@ -7,6 +7,7 @@ use std::process::Command;
 use lectern_tests::{Class, Cluster, RunResult};
 
 #[test]
+#[ignore = "needs python3"]
 fn python_example_lists_courses() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = tempfile::tempdir().expect("a temporary folder");

@@ -18,6 +18,7 @@ fn sign_in(person: &Person, username: &str, password: &str) -> RunResult {
 }
 
 #[test]
+#[ignore = "needs slapd"]
 fn ldap_sign_in_handles_directory_outage() {
     let mut slapd = Slapd::start(None);
     let mut cluster = Cluster::bootstrap(3);
@@ -72,6 +73,7 @@ fn ldap_sign_in_handles_directory_outage() {
 
 /// Lectern throttles wrong passwords before the directory would lock the account.
 #[test]
+#[ignore = "needs slapd"]
 fn wrong_guesses_cannot_lock_an_account_in_the_directory() {
     let slapd = Slapd::start(None);
     let mut cluster = Cluster::bootstrap(1);
@@ -107,6 +109,7 @@ fn cluster_with(slapd: &Slapd) -> Cluster {
 }
 
 #[test]
+#[ignore = "needs slapd"]
 fn admin_corrects_a_wrong_link() {
     let slapd = Slapd::start(None);
     let cluster = cluster_with(&slapd);
@@ -134,6 +137,7 @@ fn admin_corrects_a_wrong_link() {
 }
 
 #[test]
+#[ignore = "needs slapd"]
 fn operator_can_recover_when_ids_in_directory_have_changed() {
     let slapd = Slapd::start(None);
     let mut cluster = cluster_with(&slapd);

@@ -101,6 +101,7 @@ fn sign_in_by_pasting(provider: &OpenId, person: &Person, username: &str) -> Run
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn pending_sign_ins_survive_leader_failure() {
     let provider = OpenId::start(None);
     let mut class = class_with_oidc(3, &provider, "device_code = true");
@@ -147,6 +148,7 @@ fn pending_sign_ins_survive_leader_failure() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn tokens_and_passwords_work_during_provider_outage() {
     let mut provider = OpenId::start(None);
     let class = class_with_oidc(1, &provider, "");
@@ -170,6 +172,7 @@ fn tokens_and_passwords_work_during_provider_outage() {
 
 /// Each refusal tells the user what to do. An authorization code only works for the sign-in that requested it.
 #[test]
+#[ignore = "needs Node.js"]
 fn refuses_invalid_sign_ins() {
     let provider = OpenId::start(None);
     let class = class_with_oidc(1, &provider, "");
@@ -195,6 +198,7 @@ fn refuses_invalid_sign_ins() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn account_links_can_be_moved_to_new_issuer() {
     let former = OpenId::start(None);
     let mut class = class_with_oidc(1, &former, "");
@@ -216,6 +220,7 @@ fn account_links_can_be_moved_to_new_issuer() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn tui_sign_in_recovers_from_wrong_paste() {
     let provider = OpenId::start(None);
     let class = class_with_oidc(1, &provider, "");
@@ -235,6 +240,7 @@ fn tui_sign_in_recovers_from_wrong_paste() {
 }
 
 #[test]
+#[ignore = "needs Node.js"]
 fn sign_in_check_verifies_tls_and_client_secret() {
     // The provider needs a certificate for 127.0.0.1. Any kind will do, so use a tutor certificate.
     let cluster = Cluster::bootstrap_with_tls(1);

@@ -156,6 +156,7 @@ fn received_chunks_are_reused_after_leader_change() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn snapshot_waits_for_free_disk_space() {
     let mut fixture = Fixture::new();
     let data = fixture.class.cluster.data_dir(fixture.behind);

@@ -135,6 +135,7 @@ fn file_names(submitted: &Value) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn student_signs_in_adds_key_and_submits() {
     let Some(gate) = Gate::installed(one_node) else { return };
     assert_refused(&gate.run_as_ada("whoami", b""), DENIED, "Permission denied");
@@ -196,6 +197,7 @@ fn student_signs_in_adds_key_and_submits() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn submits_text_files_archives_and_git_pushes() {
     let Some(gate) = Gate::installed(|| Cluster::bootstrap_with_tls(1)).map(Gate::with_key) else { return };
     let printed = gate.run_as_ada("submit cs101/hw1", b"An essay.\n").ok();
@@ -232,6 +234,7 @@ fn submits_text_files_archives_and_git_pushes() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn git_keeps_history_over_ssh() {
     let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
     gate.class.await_git_history();
@@ -268,6 +271,7 @@ fn git_keeps_history_over_ssh() {
 
 /// An ssh connection has no access to a shell, to port forwarding, or to the gate's files and secrets.
 #[test]
+#[ignore = "needs root"]
 fn ssh_session_is_sandboxed() {
     let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -322,6 +326,7 @@ fn ssh_session_is_sandboxed() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn password_throttling_is_per_client_address() {
     let Some(gate) = Gate::installed(one_node) else { return };
     let key = PassKey::from_secret(&gate.secret).unwrap();
@@ -365,6 +370,7 @@ fn password_throttling_is_per_client_address() {
 
 /// Also checks that an ssh key stops working once its account is erased or the gate is removed.
 #[test]
+#[ignore = "needs root"]
 fn staff_have_only_student_rights_over_ssh() {
     let Some(gate) = Gate::installed(one_node) else { return };
     let Class { admin, instructor, .. } = &gate.class;
@@ -382,6 +388,7 @@ fn staff_have_only_student_rights_over_ssh() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn submission_is_atomic_when_sshd_or_nodes_crash() {
     let Some(mut gate) = Gate::installed(|| Cluster::bootstrap(3).with_slow_uploads()).map(Gate::with_key) else {
         return;
@@ -452,6 +459,7 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn installing_and_removing_gate_preserves_sshd_config() {
     let Some(gate) = Gate::registered(one_node) else { return };
     let state = || gate.machine.run(DUMP_SYSTEM_CONFIG).stdout;

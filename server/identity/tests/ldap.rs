@@ -31,6 +31,7 @@ fn is_refused(result: &Result<Claims, ProviderError>) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn bind_requires_correct_password() {
     let slapd = Slapd::start(None);
     let directory = directory_with_bind_template(&slapd.url());
@@ -58,6 +59,7 @@ async fn bind_requires_correct_password() {
 
 /// Also checks that a username can't inject syntax into the search filter.
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn service_account_finds_users() {
     let slapd = Slapd::start(None);
     let temp = tempfile::tempdir().unwrap();
@@ -84,6 +86,7 @@ async fn service_account_finds_users() {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn reports_misconfigured_search() {
     let slapd = Slapd::start(None);
     let url = slapd.url();
@@ -100,6 +103,7 @@ async fn reports_misconfigured_search() {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn stopped_or_hung_directory_is_unreachable() {
     let mut slapd = Slapd::start(None);
     let directory = directory_with_bind_template(&slapd.url());
@@ -121,6 +125,7 @@ async fn stopped_or_hung_directory_is_unreachable() {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn certificate_must_come_from_configured_ca() {
     let temp = tempfile::tempdir().unwrap();
     let folders = ["own", "other"].map(|name| temp.path().join(name));
@@ -143,6 +148,7 @@ async fn certificate_must_come_from_configured_ca() {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn self_signed_certificate_can_be_configured() {
     let temp = tempfile::tempdir().unwrap();
     let [own, other] = ["own", "other"].map(|name| temp.path().join(name));
@@ -167,6 +173,7 @@ async fn self_signed_certificate_can_be_configured() {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn falls_back_to_second_server() {
     let (mut first, second) = (Slapd::start(None), Slapd::start(None));
     first.kill();
@@ -176,6 +183,7 @@ async fn falls_back_to_second_server() {
 }
 
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn group_on_other_server_does_not_block_sign_in() {
     let slapd = Slapd::start(None);
     let directory = directory(&format!(
@@ -189,6 +197,7 @@ async fn group_on_other_server_does_not_block_sign_in() {
 
 /// The expiry is only reported if the user typed the right password.
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn reports_expired_password() {
     let slapd = Slapd::start(None);
     let directory = directory_with_bind_template(&slapd.url());
@@ -199,6 +208,7 @@ async fn reports_expired_password() {
 
 /// The password-guessing tests rely on this behaviour of the test directory.
 #[tokio::test]
+#[ignore = "needs slapd"]
 async fn directory_locks_account_after_wrong_passwords() {
     let slapd = Slapd::start(None);
     let directory = directory_with_bind_template(&slapd.url());

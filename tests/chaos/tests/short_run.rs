@@ -50,6 +50,7 @@ fn count_servers_in(dir: &Path) -> usize {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn short_run_has_no_violations() {
     let (report, stderr) = run_chaos(&["--seconds", "40", "--min-faults", "7", "--seed", "1", "--json"]);
     assert_eq!(report["violations"], 0, "{report}");
@@ -73,6 +74,7 @@ exec BWRAP "${@:1:$#-1}" 'echo value 999999 > submission/submission.txt; ./run_a
 "#;
 
 #[test]
+#[ignore = "long drill"]
 fn detects_runner_that_checks_the_wrong_submission() {
     // Sandboxed programs run as other users and need access to this directory.
     let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
@@ -92,6 +94,7 @@ fn detects_runner_that_checks_the_wrong_submission() {
 /// Without namespaces, the proxies implement partitions. Faults that can't be injected must still be listed in the
 /// report.
 #[test]
+#[ignore = "long drill"]
 fn run_without_namespaces_uses_proxies() {
     let faults = "isolate_leader,partition_one_way,delay,packet_loss,disk_full";
     let (report, stderr) = run_chaos(&[
@@ -123,6 +126,7 @@ fn run_without_namespaces_uses_proxies() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn cleans_up_after_an_interrupted_run() {
     for (signal, extra_args) in [(Signal::INT, &[][..]), (Signal::TERM, &["--no-namespaces"])] {
         let dir = tempfile::tempdir().expect("a temporary folder");

@@ -110,6 +110,7 @@ fn is_purged(class: &Class, node: u32) -> bool {
 }
 
 #[test]
+#[ignore = "needs bubblewrap"]
 fn purge_removes_deleted_text_from_all_files() {
     let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
