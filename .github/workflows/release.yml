@@ -18,11 +18,12 @@ env:
 
 jobs:
   packages:
-    # The oldest supported system: the programs need at least its version of the C library.
+    # The oldest supported system: the programs need at least its version of the C library. GitHub retires this image,
+    # which `laptops` also uses, in April 2027.
     runs-on: ubuntu-22.04
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: Rust
         run: |
           rustup toolchain install 1.95 --profile minimal
@@ -38,7 +39,7 @@ jobs:
           sudo apt-get install -y ./packages/lectern{,-server,-tutor}_*.deb
           lectern-demo --no-tui
           lectern-demo --stop
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: packages
           path: packages
@@ -61,8 +62,8 @@ jobs:
       TARGET: ${{ matrix.target }}
     steps:
       - run: git config --global core.autocrlf false
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
       - name: Rust
@@ -82,17 +83,17 @@ jobs:
         run: pipx run maturin==1.16.0 build --manifest-path crates/programs/Cargo.toml --target "$TARGET" --out laptop
       - name: Try the wheel
         run: scripts/packaging/try-wheel laptop/*.whl
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: laptop-${{ matrix.target }}
           path: laptop
 
   installers:
     needs: laptops
-    runs-on: ubuntu-22.04
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: Rust
         run: |
           rustup toolchain install 1.95 --profile minimal
@@ -102,13 +103,13 @@ jobs:
           pipx install "$CARGO_DIST"
           scripts/packaging/prepare-dist "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       # The manifests give the installers the archives' checksums.
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: laptop-*
           merge-multiple: true
           path: target/distrib
       - run: dist build --artifacts global
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: installers
           path: target/distrib/lectern-installer.*
@@ -116,12 +117,12 @@ jobs:
   draft:
     if: github.ref_type == 'tag'
     needs: [packages, installers]
-    runs-on: ubuntu-22.04
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           merge-multiple: true
       - name: Draft the release

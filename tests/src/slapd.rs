@@ -102,7 +102,14 @@ impl Drop for Slapd {
 }
 
 fn tool(name: &str, folder: &Path) -> Command {
-    let mut command = Command::new(Path::new(SBIN_DIR).join(name));
+    // Ubuntu's AppArmor profile for /usr/sbin/slapd forbids temporary folders. It doesn't cover a copy.
+    let copy = folder.join(name);
+    if !copy.exists() {
+        // If this process wrote the copy, another test's child could inherit the open file, and it couldn't be run.
+        let copied = Command::new("cp").arg(Path::new(SBIN_DIR).join(name)).arg(&copy).status();
+        assert!(copied.expect("cp starts").success(), "{name} is not installed (scripts/test installs it)");
+    }
+    let mut command = Command::new(copy);
     command.arg("-f").arg(folder.join("slapd.conf")).stdout(Stdio::null()).stderr(Stdio::null());
     command
 }
