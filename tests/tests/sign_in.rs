@@ -110,12 +110,24 @@ fn cluster_with(slapd: &Slapd) -> Cluster {
 
 #[test]
 #[ignore = "needs slapd"]
+fn only_the_owner_links_an_account_in_use() {
+    let slapd = Slapd::start(None);
+    let cluster = cluster_with(&slapd);
+    let owner = cluster.account(&cluster.admin(), "zoe", "Zoltan Oelze");
+    let elsewhere = cluster.person("lectern-student");
+    sign_in(&elsewhere, "zoe", "zoe's password").refused(1, "WRONG_STATE");
+    sign_in(&owner, "zoe", "zoe's password").ok();
+    sign_in(&elsewhere, "zoe", "zoe's password").ok();
+}
+
+#[test]
+#[ignore = "needs slapd"]
 fn admin_corrects_a_wrong_link() {
     let slapd = Slapd::start(None);
     let cluster = cluster_with(&slapd);
     let admin = cluster.admin();
-    // By mistake, Yan's account has Zoe's SIS id.
-    admin.run(&["account", "create", "yan", "--name", "Yan Yu", "--sis-id", "4711"]).ok();
+    // By mistake, Yan's account has Zoe's SIS id and address.
+    admin.run(&["account", "create", "yan", "--name", "Yan Yu", "--sis-id", "4711", "--email", "zoe@uni.example"]).ok();
     let [zoe, yan] = [(); 2].map(|()| cluster.person("lectern-student"));
     assert_eq!(sign_in(&zoe, "zoe", "zoe's password").json()["user"]["username"], "yan");
     assert_eq!(admin.run(&["account", "show", "yan"]).json()["links"][0]["username"], "zoe");

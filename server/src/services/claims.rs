@@ -32,6 +32,8 @@ impl Api {
             tracing::warn!(username, "the provider omitted the user's groups; send app roles or fewer groups");
         }
         let groups_unknown = group_list == GroupList::TooLong && self.node.feature_level() >= levels::PROVIDER_CLAIMS;
+        // A delegation token names the user's token too, but its holder is a tutor.
+        let can_prove = caller.delegation_token.is_none() && self.node.feature_level() >= levels::SAME_PERSON;
         let body = Body::SignInWithClaims(SignInWithClaims {
             provider: provider.into(),
             subject,
@@ -41,6 +43,7 @@ impl Api {
             email,
             groups,
             groups_unknown,
+            current_token_id: if can_prove { caller.token_id.clone() } else { Vec::new() },
             create_unknown: unknown_people == UnknownPeople::Create,
             new_token_id: secret.id,
             token_name,

@@ -46,7 +46,7 @@ pub async fn link(args: LinkArgs, session: &Session) -> Result<()> {
 
 async fn link_provider(request: v1::LinkProviderRequest, yes: bool, session: &Session) -> Result<()> {
     let question = "Relink all accounts of this provider?\n\
-                    Each goes to the next person who signs in with its last username there. Unlink wrong links first.";
+                    Each is matched again by its last username there, as at a first sign-in. Unlink wrong links first.";
     if !yes && !input::confirm(question)? {
         return unchanged(session);
     }

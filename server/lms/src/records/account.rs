@@ -1,8 +1,9 @@
 //! Looks up accounts and validates their fields.
 
-use lectern_proto::internal::v1::{UserRecord, Words};
-use lectern_proto::v1::{EnrollmentState, UserState};
+use lectern_proto::internal::v1::{EnrollmentRecord, UserRecord, Words};
+use lectern_proto::v1::{AccountRights, EnrollmentState, EnrollmentType, User, UserState};
 
+use crate::access::enrollment;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
 use crate::store::words::{because, names};
@@ -22,6 +23,15 @@ pub(crate) fn by_username(store: &dyn Store, username: &str) -> std::result::Res
 /// Looks up an account by its student information system (SIS) id.
 pub(crate) fn by_sis_id(store: &dyn Store, sis_user_id: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
     by_index(store, Table::UsersBySis, sis_user_id)
+}
+
+/// Returns true if the account has account-wide rights, or is an instructor or TA of any course.
+pub(crate) fn is_staff(store: &dyn Store, user: &User) -> std::result::Result<bool, StoreError> {
+    let teaches = |enrollment: &EnrollmentRecord| {
+        enrollment.r#type() != EnrollmentType::Student && enrollment.state() != EnrollmentState::Deleted
+    };
+    Ok(user.rights.unwrap_or_default() != AccountRights::default()
+        || enrollment::of_user(store, &user.user_id)?.iter().any(teaches))
 }
 
 fn by_index(store: &dyn Store, index: Table, name: &str) -> std::result::Result<Option<UserRecord>, StoreError> {

@@ -196,6 +196,7 @@ fn key_expires_with_provider_sign_in() {
         let claims = SignInWithClaims {
             provider: "ldap".into(),
             subject: "b".into(),
+            sis_user_id: "sis-bob".into(),
             username: "bob".into(),
             new_token_id: token(round),
             token_lifetime_ms: LIFETIME_MS,

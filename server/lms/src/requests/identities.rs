@@ -2,13 +2,14 @@
 //!
 //! The API layer verifies the person with the provider, and forwards the provider's claims about them. The first
 //! sign-in links an account to the person's *subject*, which is their permanent id at the provider. `matching.rs` finds
-//! that account, and `links.rs` has the administrators' commands.
+//! that account, `ownership.rs` checks that it is theirs, and `links.rs` has the administrators' commands.
 //!
 //! Somebody else may have had access to the account before it was linked, such as an instructor who used its one-time
 //! code. The first sign-in therefore removes the password and revokes all earlier sign-ins, tokens, keys and codes. As
 //! an exception, if only one administrator still has a password, that password is kept in case the provider is down.
 
 mod matching;
+mod ownership;
 
 use std::borrow::Cow;
 
@@ -109,8 +110,12 @@ fn has_link_rules(tx: &Tx<'_, '_>) -> bool {
 /// Finds and links the account of a person whose subject (their id at the provider) isn't linked yet. If the person has
 /// no account and the claims allow creating one, creates an account.
 fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
-    let find = if has_link_rules(tx) { matching::find } else { matching::find_at_level_9 };
-    let mut record = match find(tx.store, claims)? {
+    let found = match tx.context.feature_level {
+        levels::SAME_PERSON.. => ownership::find(tx, claims)?,
+        levels::ACCOUNT_LINKS => matching::find(tx.store, claims, None)?,
+        _ => matching::find_at_level_9(tx.store, claims)?,
+    };
+    let mut record = match found {
         Some(record) => record,
         None if claims.create_unknown => create(tx, claims)?,
         None => return refuse(because::nobody_added_you(&claims.username)),

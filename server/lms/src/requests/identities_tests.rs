@@ -79,8 +79,10 @@ fn first_sign_in_activates_account_and_enrollment() {
     let codes = SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false };
     world.run::<IssueCodesResponse>("root", Body::SetCodes(codes)).unwrap();
 
-    // The provider has a different username for ada, but the SIS id matches.
-    let user = sign_in(&mut world, claims("uuid-1", "a.lovelace", "4711")).unwrap();
+    // The provider has a different username for ada, but the SIS id and the name match.
+    let user =
+        sign_in(&mut world, SignInWithClaims { name: "Name of Ada".into(), ..claims("uuid-1", "a.lovelace", "4711") })
+            .unwrap();
     assert_eq!((&*user.username, &*user.name, &*user.email), ("ada", "Name of ada", "a.lovelace@uni.example"));
     let state = enrollment::find(&world.store, &course_id, &ada).unwrap().unwrap().state();
     assert_eq!((user.state(), state), (UserState::Active, EnrollmentState::Active));
@@ -107,7 +109,6 @@ fn admin_is_matched_only_by_sis_id() {
     let mut world = world();
     let stranger = SignInWithClaims { email: "root@example.org".into(), ..claims("uuid-4", "eve", "") };
     assert_eq!(sign_in(&mut world, stranger), Err("NOT_FOUND".into()));
-    change(&mut world, "root", |record| record.user.as_mut().unwrap().sis_user_id.clear());
     assert_eq!(sign_in(&mut world, claims("uuid-5", "root", "")), Err("WRONG_STATE".into()));
     assert_eq!(sign_in(&mut world, claims("uuid-5", "somebody", "sis-root")), Err("WRONG_STATE".into()));
     let root = sign_in(&mut world, claims("uuid-5", "root", "sis-root")).unwrap();
@@ -156,7 +157,7 @@ fn unknown_groups_keep_right_to_create_courses() {
 fn sis_id_matches_without_leading_zeros() {
     let mut world = world();
     for (username, sis_id) in [("zoe", "0020815"), ("one", "07"), ("two", "007")] {
-        let (username, sis_user_id, name) = (username.into(), sis_id.into(), "A name".into());
+        let (username, sis_user_id, name) = (username.into(), sis_id.into(), "other of the directory".into());
         let request = CreateUserRequest { username, sis_user_id, name, ..CreateUserRequest::default() };
         world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
     }

@@ -12,6 +12,8 @@ use crate::testing::{World, token};
 type Outcome<T> = std::result::Result<T, String>;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+/// Everybody has this name unless a test changes it, so that wrong links can happen.
+const NAME: &str = "Alex Smith";
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQobnOAsfFfZSW9hrCAR0+";
 const ADMIN: AccountRights =
     AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
@@ -43,7 +45,7 @@ impl Campus {
     }
 
     fn create(&mut self, username: &str, sis_id: &str) {
-        let (username, name, sis_user_id) = (username.into(), username.into(), sis_id.into());
+        let (username, name, sis_user_id) = (username.into(), NAME.into(), sis_id.into());
         let request = v1::CreateUserRequest { username, name, sis_user_id, ..Default::default() };
         self.admin::<()>(Body::CreateUser(request)).unwrap();
     }
@@ -127,7 +129,7 @@ impl Campus {
     fn sign_in_at_level_9(&mut self, session: &str, claims: SignInWithClaims) -> String {
         self.world.set_feature_level(9);
         let username = self.sign_in_as(session, claims).unwrap();
-        self.world.raise_feature_level(levels::ACCOUNT_LINKS);
+        self.world.raise_feature_level(levels::NEWEST);
         username
     }
 
@@ -166,6 +168,7 @@ fn person(username: &str, sis_id: &str) -> SignInWithClaims {
         subject: format!("uuid-{username}"),
         sis_user_id: sis_id.into(),
         username: username.into(),
+        name: NAME.into(),
         email: format!("{username}@uni.example"),
         token_lifetime_ms: DAY_MS,
         ..SignInWithClaims::default()
@@ -565,4 +568,115 @@ fn erasing_user_removes_provider_links_and_usernames() {
     assert!(campus.states().is_empty());
     assert!(campus.world.store.range(Table::PendingLinks, &[], None, Order::Ascending, 1).unwrap().is_empty());
     assert_eq!(campus.audit("account.link"), [">", ">"]);
+}
+
+fn named(name: &str, claims: SignInWithClaims) -> SignInWithClaims {
+    SignInWithClaims { name: name.into(), ..claims }
+}
+
+#[test]
+fn username_alone_opens_no_account_in_use() {
+    let mut campus = Campus::new();
+    campus.take_over("alma");
+    for name in ["Nora Sample", "Jane Smith", "alma", ""] {
+        campus.assert_refused(named(name, person("alma", "")));
+        campus.assert_refused(named(name, person("ines", "")));
+    }
+    assert_eq!(campus.access("holder"), [true; 3]);
+    campus.world.set_feature_level(10);
+    assert_eq!(campus.sign_in(named("Nora Sample", person("ines", ""))).unwrap(), "ines");
+}
+
+#[test]
+fn staff_account_needs_name_and_address() {
+    let mut campus = Campus::new();
+    let same_address = SignInWithClaims { email: "ines@example.org".into(), ..person("ines", "") };
+    campus.assert_refused(named("Name of ines", person("ines", "")));
+    campus.assert_refused(same_address.clone());
+    assert_eq!(campus.sign_in(named("Name of ines", same_address)).unwrap(), "ines");
+}
+
+#[test]
+fn unused_account_of_ta_needs_name() {
+    let mut campus = Campus::new();
+    let course = campus.world.course("cs102");
+    let alma = campus.user("alma").user_id;
+    campus.world.enroll(&course, &alma, EnrollmentType::Ta);
+    for name in ["Jane Smith", ""] {
+        campus.assert_refused(named(name, person("alma", "")));
+    }
+    assert_eq!(campus.sign_in(person("alma", "")).unwrap(), "alma");
+}
+
+#[test]
+fn invited_student_links_unless_name_is_unrelated() {
+    for name in ["Sasha Smith", ""] {
+        let mut campus = Campus::new();
+        campus.assert_refused(named("Nora Sample", person("alma", "")));
+        assert_eq!(campus.sign_in(named(name, person("alma", ""))).unwrap(), "alma");
+    }
+}
+
+#[test]
+fn staff_number_opens_no_student_account() {
+    let mut campus = Campus::new();
+    for (name, id) in [("Otto Other", "4711"), ("Otto Smith", "004711"), ("", "4711")] {
+        campus.assert_refused(named(name, person("otto", id)));
+    }
+}
+
+#[test]
+fn roster_does_not_enroll_holder_of_same_staff_number() {
+    let mut campus = Campus::new();
+    campus.create("prof", "");
+    campus.sign_in(person("prof", "6001")).unwrap();
+    let request = v1::ImportRosterRequest {
+        course: "cs101".into(),
+        enrollments_csv: "user_id,role\n6001,student\n".into(),
+        users_csv: "user_id,login_id,full_name\n6001,sam,Sam Smith\n".into(),
+        ..Default::default()
+    };
+    assert_eq!(campus.world.run::<()>("ines", Body::ImportRoster(request)), Err("BAD_ROWS".into()));
+}
+
+#[test]
+fn reused_username_opens_no_relinked_account() {
+    let mut campus = Campus::new();
+    campus.link("alma", "", "alma").unwrap();
+    campus.sign_in(person("alma", "")).unwrap();
+    campus.relink("", "ldap");
+    campus.assert_refused(named("Jane Smith", with_new_subject(person("alma", ""))));
+    campus.update("alma", promote());
+    campus.assert_refused(with_new_subject(person("alma", "")));
+    assert_eq!(campus.sign_in(with_new_subject(person("alma", "4711"))).unwrap(), "alma");
+}
+
+#[test]
+fn unused_link_by_admin_expires() {
+    let mut campus = Campus::new();
+    campus.link("root", "", "ada").unwrap();
+    campus.world.now_ms += 91 * DAY_MS;
+    campus.assert_refused(person("ada", ""));
+    campus.link("root", "", "ada").unwrap();
+    assert_eq!(campus.sign_in(person("ada", "")).unwrap(), "root");
+}
+
+#[test]
+fn current_sign_in_proves_ownership() {
+    let mut campus = Campus::new();
+    campus.take_over("alma");
+    let from = |session: &str, username: &str| SignInWithClaims {
+        current_token_id: token(session),
+        ..named("Nora Sample", person(username, ""))
+    };
+    for session in ["script", "ines", "unknown"] {
+        campus.assert_refused(from(session, "alma"));
+    }
+    campus.world.now_ms += DAY_MS;
+    campus.assert_refused(from("holder", "alma"));
+    // On a shared computer, the next person must not get the account that is still signed in.
+    assert_eq!(campus.sign_in(from("root", "nora")), Err("NOT_FOUND".into()));
+    for username in ["ines", "root"] {
+        assert_eq!(campus.sign_in(from(username, username)).unwrap(), username);
+    }
 }

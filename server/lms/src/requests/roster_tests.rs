@@ -445,3 +445,24 @@ fn skipped_row_does_not_replace_last_instructor() {
         assert_eq!(response.rows[0].action(), action, "level {level}");
     }
 }
+
+/// Each of these rows would make the TA tom a student, and leave the real student out.
+#[test]
+fn refuses_row_that_matches_somebody_else() {
+    for (person, enrollment) in [
+        ("sis-tom,sam,Sam Sample,sam@example.org", "sis-tom,sam"),
+        (",tom,Thomas Sample,sample@example.org", ",tom"),
+        ("sis-tom,ada,Name of ada,", "sis-tom,"),
+        ("s9,unrelated,Not Enrolled,", "sis-tom,ada"),
+    ] {
+        let users = format!("user_id,login_id,full_name,email\n{person}\n");
+        let enrollments = format!("user_id,login_id,role\n{enrollment},student\n");
+        let request = ImportRosterRequest { partial: true, ..roster(&enrollments, &users) };
+        for (level, action) in [(levels::SAME_PERSON, ImportAction::Refused), (10, ImportAction::Update)] {
+            let mut world = world();
+            world.set_feature_level(level);
+            let rows = import(&mut world, &request).unwrap().rows;
+            assert_eq!(rows.last().unwrap().action(), action, "{person} at level {level}");
+        }
+    }
+}

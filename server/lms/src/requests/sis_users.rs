@@ -11,6 +11,7 @@ use lectern_proto::internal::v1::{ImportedRow, RowProblem, UserRecord, Words};
 use lectern_proto::v1::{ImportAction, User, UserState};
 
 use crate::records::account;
+use crate::records::likeness::{self, Likeness};
 use crate::requests::sis::{self, Column, Row, Sheet};
 use crate::store::refusal::{Failure, Result, bad_row};
 use crate::store::words::{self, Value, names, rows};
@@ -44,6 +45,8 @@ pub(crate) enum AccountMatch {
     Skipped,
     /// The row is invalid. Its errors are in `PlannedUsers::problems`.
     Invalid,
+    /// The row's SIS id or login belongs to somebody else's account. The error is in `PlannedUsers::problems`.
+    Conflict,
 }
 
 /// The plan for one row of the file.
@@ -63,7 +66,7 @@ impl PlannedUser {
         let action = match self.account_match {
             AccountMatch::New(_) => ImportAction::Create,
             AccountMatch::Existing(_) | AccountMatch::Skipped => ImportAction::Unchanged,
-            AccountMatch::Invalid => ImportAction::Refused,
+            AccountMatch::Invalid | AccountMatch::Conflict => ImportAction::Refused,
         };
         sis::imported_row(self.line, action, &self.subject, self.message.clone())
     }
@@ -229,6 +232,14 @@ fn match_account(store: &dyn Store, row: &Row, user: User, problems: &mut Vec<Wo
             known
         }
     };
+    if store.feature_level()? >= levels::SAME_PERSON {
+        if problems.is_empty() {
+            problems.extend(misleading_column(store, &user, &known)?.map(|column| rows::other_person(&column)));
+        }
+        if !problems.is_empty() {
+            return Ok((AccountMatch::Conflict, Words::default()));
+        }
+    }
     let account = known.user.clone().unwrap_or_default();
     if account.state() == UserState::Deleted && wants_active {
         problems.push(rows::deleted_account(&account.username));
@@ -238,6 +249,37 @@ fn match_account(store: &dyn Store, row: &Row, user: User, problems: &mut Vec<Wo
     }
     let message = unchanged_message(&user, &account, wants_active);
     Ok((AccountMatch::Existing(Box::new(known)), with_note(message)))
+}
+
+/// Returns the column by which `row` matches the account, if that match is probably a coincidence.
+///
+/// A student who keeps their SIS id can change everything else. But a staff number can equal a student's number, and
+/// a guest's username can equal a student's.
+fn misleading_column(store: &dyn Store, row: &User, record: &UserRecord) -> Result<Option<&'static str>> {
+    let known = record.user.clone().unwrap_or_default();
+    let same_id = !row.sis_user_id.is_empty() && row.sis_user_id == known.sis_user_id;
+    let email = likeness::of_emails(row, &known);
+    if (same_id && row.username == known.username) || email == Likeness::Same {
+        return Ok(None);
+    }
+    let is_suspect = if same_id {
+        record.identities.iter().any(|link| link.given_sis_user_id == known.sis_user_id)
+    } else {
+        email == Likeness::Different && record.made_by_course_id.is_empty()
+    };
+    let is_other = match likeness::of_names(row, &known) {
+        Likeness::Same | Likeness::Unknown => false,
+        Likeness::Similar => is_suspect,
+        Likeness::Different => is_suspect || account::is_staff(store, &known)?,
+    };
+    Ok(is_other.then_some(if same_id { "user_id" } else { "login_id" }))
+}
+
+/// Returns true if a row that matches the account `user_id` also has the login of another account.
+pub(crate) fn is_login_of_another(store: &dyn Store, login: &str, user_id: &str) -> Result<bool> {
+    Ok(!login.is_empty()
+        && store.feature_level()? >= levels::SAME_PERSON
+        && account::by_username(store, login)?.is_some_and(|other| id_of(&other) != user_id))
 }
 
 fn id_of(record: &UserRecord) -> &str {

@@ -50,6 +50,8 @@ pub const MAIL: u32 = 9;
 /// From this level, administrators can link and unlink accounts. When a user first signs in through an identity
 /// provider, both the id and the username must match, and the user's earlier sessions end.
 pub const ACCOUNT_LINKS: u32 = 10;
+/// From this level, first sign-ins and imports check that a matching username or SIS id belongs to the same person.
+pub const SAME_PERSON: u32 = 11;
 /// From this level, users can add ssh keys and sign in through ssh gates.
 pub const SSH: u32 = 9;
 /// From this level, staff can publish answers for the tutor. At lower levels the related fields are ignored.
@@ -139,6 +141,7 @@ fn needed_by_fields(body: &Body) -> u32 {
     match body {
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
         Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
+        Body::SignInWithClaims(claims) if !claims.current_token_id.is_empty() => SAME_PERSON,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
         Body::UpdateCourse(request) if request.keep_times => KEEP_TIMES,
         _ if has_late_rules(body) => LATE_RULES,

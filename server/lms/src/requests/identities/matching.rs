@@ -1,8 +1,8 @@
 //! Finds the account of a person who signs in through an identity provider (e.g. LDAP) for the first time.
 //!
 //! A *link* ties an account to a person at a provider. The account is matched first by a pending link (one that an
-//! administrator has prepared), then by SIS id, then by username. Email addresses are never used, because people can
-//! choose their own. If the matches conflict, the sign-in is refused and an administrator must link the account.
+//! administrator has prepared), then by SIS id, then by username. Email addresses never find an account, because people
+//! can choose their own. If the matches conflict, the sign-in is refused and an administrator must link the account.
 
 use lectern_proto::internal::v1::{SignInWithClaims, UserRecord};
 use lectern_proto::v1::User;
@@ -12,8 +12,13 @@ use crate::store::Store;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 
-/// Returns the account that belongs to the person described by `claims`, or `None` if they have no account.
-pub(super) fn find(store: &dyn Store, claims: &SignInWithClaims) -> Result<Option<UserRecord>> {
+/// Returns the account that matches the person described by `claims`, or `None` if there is none. `signed_in` is the
+/// id of the account that they are already signed in to.
+pub(super) fn find(
+    store: &dyn Store,
+    claims: &SignInWithClaims,
+    signed_in: Option<&str>,
+) -> Result<Option<UserRecord>> {
     let username = link::provider_username(&claims.username);
     if let Some(record) = link::by_pending_username(store, &claims.provider, &username)? {
         // A link that was used before is pending again because an administrator relinked the provider's accounts. Its
@@ -23,7 +28,7 @@ pub(super) fn find(store: &dyn Store, claims: &SignInWithClaims) -> Result<Optio
             return Ok(Some(record));
         }
     }
-    let Some(record) = by_id_or_username(store, claims, &username)? else { return Ok(None) };
+    let Some(record) = by_id_or_username(store, claims, &username, signed_in)? else { return Ok(None) };
     let is_taken = link::find(&record, &claims.provider)
         .is_some_and(|link| !link.subject.is_empty() || !(link.username.is_empty() || link.username == username));
     if is_taken {
@@ -32,14 +37,20 @@ pub(super) fn find(store: &dyn Store, claims: &SignInWithClaims) -> Result<Optio
     Ok(Some(record))
 }
 
-fn by_id_or_username(store: &dyn Store, claims: &SignInWithClaims, username: &str) -> Result<Option<UserRecord>> {
+fn by_id_or_username(
+    store: &dyn Store,
+    claims: &SignInWithClaims,
+    username: &str,
+    signed_in: Option<&str>,
+) -> Result<Option<UserRecord>> {
+    let is_own = |record: &UserRecord| signed_in == Some(user(record).user_id.as_str());
     let by_id = account::by_sis_id(store, &claims.sis_user_id)?.filter(|record| !is_blocked(record, claims));
     let by_name = if username.is_ascii() { account::by_username(store, username)? } else { None };
     if let Some(record) = by_id {
         let has_namesake = by_name.is_some_and(|other| other.user != record.user && !is_blocked(&other, claims));
         let is_owned = link::is_in_use(&record) && !is_relinked_by_id(&record, &claims.provider);
         let needs_username = is_owned || is_privileged(&user(&record)) || has_namesake;
-        if needs_username && !username_agrees(&record, username) {
+        if needs_username && !username_agrees(&record, username) && !is_own(&record) {
             return refuse(because::id_and_username_disagree(&username));
         }
         return Ok(Some(record));
@@ -48,7 +59,9 @@ fn by_id_or_username(store: &dyn Store, claims: &SignInWithClaims, username: &st
     if is_blocked(&record, claims) {
         return refuse(because::link_was_removed(&username));
     }
-    require_username_suffices(&user(&record), claims)?;
+    if !is_own(&record) {
+        require_username_suffices(&user(&record), claims)?;
+    }
     if !username_agrees(&record, username) {
         return refuse(because::account_of_another(&username));
     }
@@ -130,7 +143,7 @@ fn require_username_suffices(user: &User, claims: &SignInWithClaims) -> Result<(
 /// Returns true if `username` is the account's username at one of its linked identity providers. If no such username is
 /// stored, compares with the account's Lectern username instead. This stops a different person from getting into the
 /// account through a second provider.
-fn username_agrees(record: &UserRecord, username: &str) -> bool {
+pub(super) fn username_agrees(record: &UserRecord, username: &str) -> bool {
     let mut linked = record.identities.iter().map(|link| &link.username).filter(|name| !name.is_empty()).peekable();
     if linked.peek().is_none() { user(record).username == username } else { linked.any(|name| name == username) }
 }
@@ -151,7 +164,8 @@ fn ids_conflict(user: &User, claims: &SignInWithClaims) -> bool {
     !claims.sis_user_id.is_empty() && !user.sis_user_id.is_empty() && claims.sis_user_id != user.sis_user_id
 }
 
-fn is_privileged(user: &User) -> bool {
+/// Returns true for the accounts of administrators, operators and services.
+pub(super) fn is_privileged(user: &User) -> bool {
     let rights = user.rights.unwrap_or_default();
     rights.admin || rights.operator || rights.tutor || rights.runner
 }

@@ -150,18 +150,23 @@ impl<'a> Planner<'a> {
             return Ok(None);
         }
         let by_sis_id = if user_id.is_empty() { None } else { account::by_sis_id(self.store, user_id)? };
-        if let Some(record) = by_sis_id {
+        let described = self.people.by_sis_id.get(user_id).map(|index| &self.people.users[*index].account_match);
+        if let Some(record) = by_sis_id.filter(|_| described != Some(&AccountMatch::Conflict)) {
+            if sis_users::is_login_of_another(self.store, login, &record.user.clone().unwrap_or_default().user_id)? {
+                problems.push(rows::two_accounts(&login));
+                return Ok(None);
+            }
             return Ok(Some(Account::Known(Box::new(record))));
         }
         if let Some(index) = self.people.find(name) {
             return Ok(match &self.people.users[index].account_match {
                 AccountMatch::Existing(record) => Some(Account::Known(record.clone())),
                 AccountMatch::New(_) => Some(Account::New(index)),
-                AccountMatch::Invalid if self.partial => {
+                AccountMatch::Invalid | AccountMatch::Conflict if self.partial => {
                     problems.push(rows::bad_person(&name, &sis_users::FILE));
                     None
                 }
-                AccountMatch::Invalid => None,
+                AccountMatch::Invalid | AccountMatch::Conflict => None,
                 AccountMatch::Skipped if has_left => Some(Account::Missing(name.to_owned())),
                 AccountMatch::Skipped => {
                     problems.push(rows::no_account_made(&name, &sis_users::FILE));

@@ -12,6 +12,7 @@ use crate::access::enrollment;
 use crate::records::account;
 use crate::records::team::{find_set, team_in_set};
 use crate::requests::sis::{self, Column};
+use crate::requests::sis_users::is_login_of_another;
 use crate::requests::teams::sets::{get_or_create_team, move_members, saturating_u32, write_audit};
 use crate::store::refusal::{Failure, Result, bad_row, refuse};
 use crate::store::words::{because, names, rows, trail};
@@ -74,6 +75,9 @@ fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> R
             (Some(problem), _) => problem,
             (None, Err(Failure::Refused(refusal))) => refusal.words,
             (None, Err(error)) => return Err(error),
+            (None, Ok((student, _))) if !user_id.is_empty() && is_login_of_another(store, login, &student.user_id)? => {
+                rows::two_accounts(&login.as_str())
+            }
             (None, Ok((student, team))) => {
                 if let Some(line) = line_by_user_id.insert(student.user_id.clone(), row.line) {
                     rows::same_student(&line)

@@ -585,6 +585,8 @@ fn import_matches_preview() {
     assert_eq!(done, preview);
     let again = class.world.query("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
     assert_eq!((again.moved, again.unchanged), (0, 3));
+    let two_people = import("team,user_id,login_id\nAlpha,sis-ada,carl\n", false);
+    assert_eq!(class.world.run::<()>("ines", Body::ImportTeams(two_people)).unwrap_err(), "BAD_ROWS");
     let bad = "team,user_id\nBeta,nobody\n,sis-ada\nBeta,sis-bob\nAlpha,bob\n";
     let refused = class.world.run::<v1::ImportTeamsResponse>("ines", Body::ImportTeams(import(bad, false)));
     assert_eq!(refused.unwrap_err(), "BAD_ROWS");

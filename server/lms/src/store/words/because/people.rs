@@ -83,6 +83,8 @@ refusals! {
         "if it is yours, ask an administrator to link it to you with `account link`";
     username_is_not_enough(user) WrongState: "`{user}` has special rights, so a matching username is not enough",
         "ask an administrator to link the account to you with `account link`";
+    owner_unconfirmed() WrongState: "an account has your username or id, but it may be somebody else's",
+        "if it is yours, sign in with its Lectern password or one-time code and then run `sign-in` again, or ask an administrator for `account link`";
     id_and_username_disagree(username) WrongState:
         "your institution's id for you and your username `{username}` don't match the same account",
         "ask an administrator to link your account with `account link`";
