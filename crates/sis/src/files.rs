@@ -72,6 +72,11 @@ impl<'a> Notes<'a> {
         self.add(line, subject, message.into(), true);
     }
 
+    /// Records why a row that has no mistake was not imported.
+    pub(crate) fn add_remark(&mut self, line: u64, subject: &str, message: impl Into<String>) {
+        self.add(line, subject, message.into(), false);
+    }
+
     /// Records an informational note, unless the same message was already recorded.
     pub(crate) fn add_once(&mut self, line: u64, message: &str) {
         if self.seen.insert(message.into()) {

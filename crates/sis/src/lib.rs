@@ -15,6 +15,7 @@ mod files;
 mod grades;
 mod people;
 mod roster;
+mod shared_ids;
 mod teams;
 
 pub use files::{File, FileError, Note};

@@ -12,6 +12,7 @@ use crate::columns::{Column, Columns};
 use crate::dates::has_passed;
 use crate::files::{File, FileError, Note, Notes, Sheet, expand_zips, is_zip};
 use crate::people::{People, Person, note_line_offset};
+use crate::shared_ids::IdHolders;
 
 const HEADER: [&str; 8] = [
     "course_id",
@@ -161,11 +162,12 @@ pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Res
     }
     // Read courses and sections first, because enrollments refer to their ids.
     sheets.sort_by_key(|(kind, _)| *kind);
+    let mut holders = IdHolders::default();
     for (kind, sheet) in sheets {
         match kind {
             FileKind::Courses | FileKind::Sections => roster.add_names(kind, sheet)?,
             FileKind::People => roster.people.add(&sheet)?,
-            FileKind::Enrollments => roster.add_enrollments(&sheet, now)?,
+            FileKind::Enrollments => roster.add_enrollments(&sheet, now, &mut holders)?,
             FileKind::Other => {
                 let mut notes = Notes::new(&sheet.name);
                 notes.add_once(0, "contains neither people nor courses, and was not read");
@@ -212,7 +214,7 @@ impl Roster {
         Ok(())
     }
 
-    fn add_enrollments(&mut self, sheet: &Sheet, now: Timestamp) -> Result<(), FileError> {
+    fn add_enrollments(&mut self, sheet: &Sheet, now: Timestamp, holders: &mut IdHolders) -> Result<(), FileError> {
         let mut lines = sheet.lines.clone();
         let columns = Columns::take_header(&sheet.name, &mut lines)?;
         if !columns.identify_people() {
@@ -242,6 +244,10 @@ impl Roster {
             let Some(mut row) = self.parse_enrollment(&columns, line, now, &mut notes) else { continue };
             row.line += line_offset;
             let person = Person { line: row.line, ..Person::from_row(&columns, line) };
+            if let Some(problem) = holders.register(&person) {
+                notes.add_skipped(line.line, &person.name, problem);
+                continue;
+            }
             let is_new = |names: &[String; 2]| names.iter().all(|name| name.is_empty() || !described.contains(name));
             if describes_people && !person.login.is_empty() && is_new(&names_of(&person)) {
                 described.extend(names_of(&person));
@@ -274,7 +280,7 @@ impl Roster {
         let role = Self::parse_role(columns, line, identifier, notes)?;
         let status_name = fold(cell(Column::Status));
         if status_name.replace(' ', "").contains("waitlist") {
-            notes.add_once(line.line, "people on the waiting list are not enrolled");
+            notes.add_remark(line.line, identifier, "people on the waiting list are not enrolled");
             return None;
         }
         let Some(mut status) = parse_status(&status_name) else {

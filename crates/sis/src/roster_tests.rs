@@ -226,3 +226,29 @@ fn picks_sheet_with_people() {
     assert_eq!(rows(&roster), [("ada", "", None, "active")]);
     assert_eq!(roster.notes[0].message, "only the sheet `Class` was read, not `Help`");
 }
+
+#[test]
+fn names_everybody_who_shares_an_id() {
+    for (text, name) in [
+        ("ID,Email,Name\n0,a@example.org,Ada King\n0,b@example.org,Bert Other\n", "Bert Other"),
+        ("ID,Name\n0,Ada King\n0,Bert King\n", "Bert King"),
+        ("ID,Username\n0,ada\n0,bert\n", "bert"),
+        ("Email,Name\nnone@example.org,Ada King\nNone@example.org,Bert Other\n", "Bert Other"),
+    ] {
+        let roster = read(text);
+        assert_eq!((roster.enrollments.len(), skipped(&roster)), (1, vec![(3, name)]), "{text}");
+    }
+}
+
+#[test]
+fn person_can_have_a_row_for_each_section() {
+    let roster = read("ID,Username,Name,Section\n1,ada,Ada King,A\n1,Ada,\"King, Ada M.\",B\n1,,,C\n");
+    assert_eq!((roster.enrollments.len(), skipped(&roster)), (3, vec![]));
+}
+
+#[test]
+fn names_everybody_on_the_waiting_list() {
+    let roster = read("ID,Role,Status\n1,student,Waitlisted\n2,student,Waitlisted\n");
+    let notes: Vec<_> = roster.notes.iter().map(|note| (&*note.subject, note.left_out)).collect();
+    assert_eq!(notes, [("1", false), ("2", false)]);
+}

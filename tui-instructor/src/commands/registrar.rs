@@ -11,7 +11,7 @@ use lectern_client::{BadRow, Code};
 use lectern_proto::v1::{
     self, EnrollmentState, EnrollmentType, ImportAction, ImportRosterRequest, ImportRosterResponse,
 };
-use lectern_sis::{Enrollment, File, FileError, Note, Person, Role, Roster, read_roster};
+use lectern_sis::{Enrollment, File, FileError, Note, Person, Role, Roster, read_people, read_roster};
 
 use super::{latecomers, rule_change};
 use crate::cli::ImportArgs;
@@ -69,6 +69,13 @@ pub fn single_course_csv(file: &File, slug: &str) -> Result<Vec<u8>> {
     let bad: Vec<BadRow> =
         roster.notes.iter().filter(|note| note.left_out).map(bad_row).chain(other_course_rows).collect();
     if bad.is_empty() { Ok(Roster::enrollments_csv(&roster.enrollments)) } else { Err(bad_rows(bad)) }
+}
+
+/// Converts a file of people to the CSV format that the server reads. Fails if a row is invalid.
+pub fn people_csv(file: File) -> Result<Vec<u8>> {
+    let people = read_people(&[file]).map_err(bad_file)?;
+    require_all(&people.notes, true)?;
+    Ok(people.to_csv(|_| true))
 }
 
 /// Reads a file to import, and keeps its file name for use in messages.
@@ -592,6 +599,13 @@ fn newcomers(slug: &str, students: &BTreeSet<u64>, response: &ImportRosterRespon
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn people_of_a_folder_are_never_dropped() {
+        let file = File { name: "users.csv".into(), bytes: "login_id,full_name\nada,Ada\nbob,Byte,Bob\n".into() };
+        let Err(Error::Refused { rows, .. }) = people_csv(file) else { panic!("the file was accepted") };
+        assert_eq!(rows[0].location, "users.csv, line 3 (bob)");
+    }
 
     fn courses() -> Vec<v1::Course> {
         let course = |slug: &str, code: &str, term: &str| v1::Course {

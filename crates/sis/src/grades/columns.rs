@@ -38,7 +38,8 @@ const FULL_NAMES: [&str; 4] = ["student", "full name", "name", "student name"];
 const FIRST_NAMES: [&str; 4] = ["first name", "firstname", "given name", "vorname"];
 const LAST_NAMES: [&str; 4] = ["last name", "lastname", "surname", "nachname"];
 /// Headers of score columns, used when the assignment is already known. The first match in this list wins.
-const SCORES: [&str; 8] = ["raw score", "total score", "score", "grade", "points", "total", "mark", "result"];
+const SCORES: [&str; 11] =
+    ["raw score", "total score", "score", "grade", "points", "total", "mark", "result", "scores", "grades", "marks"];
 /// Headers of columns that hold the points possible.
 const POSSIBLE: [&str; 4] = ["max points", "max score", "maximum grade", "out of"];
 /// Header suffixes of Canvas's and Moodle's total columns.
@@ -319,7 +320,7 @@ pub(super) fn matching(head: &str, titles: &[(&str, String)]) -> Vec<usize> {
     if let Some(at) = titles.iter().position(|(slug, _)| slugs.iter().any(|name| name.eq_ignore_ascii_case(slug))) {
         return vec![at];
     }
-    let without_type_prefix = |title: &str| title.split_once(": ").map_or(String::new(), |(_, title)| fold(title));
+    let without_type_prefix = |title: &str| title.split_once(':').map_or(String::new(), |(_, title)| fold(title));
     // Try to match the whole header first, then parts of it.
     for name in [fold(head), fold(title), without_type_prefix(head), without_type_prefix(title)] {
         let matching: Vec<usize> = (0..titles.len()).filter(|at| !name.is_empty() && titles[*at].1 == name).collect();

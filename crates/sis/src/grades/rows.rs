@@ -111,7 +111,10 @@ impl Reader<'_> {
                     student_id,
                     scores: BTreeMap::new(),
                 });
-                entry.scores.insert(assignment, score);
+                if let Some(earlier) = entry.scores.insert(assignment, score) {
+                    let message = format!("replaces the score {earlier} that an earlier row has for {name}");
+                    self.notes.add_remark(row.line, &label(columns, row), message);
+                }
             }
         }
         let mut found: Vec<StudentScores> = found.into_values().collect();

@@ -298,3 +298,20 @@ fn passes_on_that_scores_are_before_deductions() {
         assert!(grades.csv.starts_with(format!("student,hw1,{DEDUCTION_COLUMN}").as_bytes()));
     }
 }
+
+#[test]
+fn reads_moodle_header_without_a_space() {
+    let text = "ID number,Assignment:Minutes (Real),Quiz:Loops: a proof (Real)\ns1,7,8\n";
+    assert_eq!(rows(text, None), ["student,hw1,hw2", "id-ada,7,8"]);
+}
+
+#[test]
+fn reads_score_column_named_in_plural() {
+    assert_eq!(rows("Username,Grades\nada,7\n", Some(0)), ["student,hw1", "id-ada,7"]);
+}
+
+#[test]
+fn reports_row_that_replaces_a_score() {
+    let (_, grades) = read("assignment,student_id,score,max_score\nhw1,ada,7,10\nhw1,ada,8,10\n", None);
+    assert_eq!(grades.notes[0].message, "replaces the score 7 that an earlier row has for hw1");
+}

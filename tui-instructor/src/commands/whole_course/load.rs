@@ -5,7 +5,6 @@ use std::path::{Component, Path};
 
 use lectern_cli::{Error, Result, Session, text};
 use lectern_proto::v1;
-use lectern_sis::read_people;
 use serde_json::json;
 
 use super::create::{self, CreateOptions, IfExisting};
@@ -31,8 +30,7 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         registrar::read_file(&dir.join(name))
     };
     let users = people.users.as_ref().map(table).transpose()?;
-    let users = users.map(|file| read_people(&[file]).map(|people| people.to_csv(|_| true)));
-    let users = users.transpose().map_err(registrar::bad_file)?;
+    let users = users.map(registrar::people_csv).transpose()?;
     let enrollments = people.enrollments.as_ref().map(table).transpose()?;
     let enrollments = enrollments.map(|file| registrar::single_course_csv(&file, &slug)).transpose()?;
 
