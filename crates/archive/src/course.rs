@@ -1,5 +1,6 @@
-//! The `Course` type, and the JSON files that hold its fields in an archive of version 1.
+//! The `Course` type, and the JSON files that hold its fields in an archive.
 
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::kinds::{
@@ -18,10 +19,17 @@ macro_rules! course {
             pub checkers: Vec<Checker>,
         }
 
-        /// The names of the JSON files that make up a course in an archive of version 1.
+        /// The names of the JSON files in an archive. An import reads them only in version 1.
         pub(crate) const KINDS: &[&str] = &[$($file),*];
 
         impl Course {
+            /// Returns the names and contents of the JSON files. Empty parts have no file.
+            pub(crate) fn to_files(&self) -> Result<Vec<(&'static str, Vec<u8>)>> {
+                let mut files = Vec::new();
+                $(files.extend(to_json($file, &self.$field)?.map(|text| ($file, text)));)*
+                Ok(files)
+            }
+
             /// Builds a course from its JSON files. `get` returns a file's content, or `None` if it is absent.
             pub(crate) fn from_files(mut get: impl FnMut(&str) -> Result<Option<Vec<u8>>>) -> Result<Self> {
                 Ok(Self { $($field: from_json($file, get($file)?)?,)* checkers: Vec::new() })
@@ -71,6 +79,15 @@ impl Course {
         let all = self.materials.iter().map(|material| &material.file).chain(attached).chain(tests);
         all.filter(move |file| seen.insert((&*file.digest, file.size)))
     }
+}
+
+fn to_json<T: Serialize + Default + PartialEq>(path: &str, value: &T) -> Result<Option<Vec<u8>>> {
+    if *value == T::default() {
+        return Ok(None);
+    }
+    let mut text = serde_json::to_vec_pretty(value).map_err(|error| Problem::new(path, error.to_string()))?;
+    text.push(b'\n');
+    Ok(Some(text))
 }
 
 fn from_json<T: DeserializeOwned + Default>(path: &str, text: Option<Vec<u8>>) -> Result<T> {

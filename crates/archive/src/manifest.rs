@@ -8,8 +8,7 @@ pub const FORMAT: &str = "lectern-course";
 pub const VERSION: u32 = 2;
 
 pub const MANIFEST: &str = "manifest.json";
-/// The directory for the files of records, which are named by their digests. In version 1, it also holds the course's
-/// files.
+/// The directory for the files that records and JSON files refer to. They are named by their digests.
 pub const FILES_DIR: &str = "files/";
 /// The directory for records of people, work and grades. These records are exported but never imported.
 pub const RECORD_DIR: &str = "record/";

@@ -197,8 +197,8 @@ fn parse_manifest(text: &[u8]) -> Result<(u32, BTreeMap<String, Entry>)> {
 
 /// Returns the maximum size of the file at `path`, or `None` if the path isn't allowed in an archive.
 fn size_limit(version: u32, path: &str) -> Option<u64> {
-    if version == 1 && KINDS.contains(&path) {
-        return Some(MAX_JSON_BYTES);
+    if KINDS.contains(&path) {
+        return Some(if version == 1 { MAX_JSON_BYTES } else { MAX_RECORD_BYTES });
     }
     if version != 1 && folder::is_course_path(path) {
         return Some(MAX_FILE_BYTES);

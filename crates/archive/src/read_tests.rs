@@ -53,6 +53,24 @@ fn course_round_trips_deterministically() {
 }
 
 #[test]
+fn json_files_hold_the_course_without_access_codes() {
+    let mut exam = course();
+    exam.quizzes[0].quiz["access_code"] = "swordfish".into();
+    let mut writer = Writer::new(Cursor::new(Vec::new()), &exam).unwrap();
+    writer.json_files(&exam).unwrap();
+    for file in writer.missing_files() {
+        writer.file(&content(&file)).unwrap();
+    }
+    let bytes = writer.finish().unwrap().into_inner();
+    let mut archive = open(&bytes).unwrap();
+    assert_eq!(archive.course(), &course());
+    let read = |path: &&str| Some(((*path).to_owned(), read_all(&mut archive.zip, path, MAX_JSON_BYTES).ok()?));
+    let texts = KINDS.iter().filter_map(read).collect();
+    let (from_json, _) = read_version_1(texts, &archive.entries).unwrap();
+    assert_eq!(from_json, Course { checkers: Vec::new(), ..course() });
+}
+
+#[test]
 fn reads_version_1() {
     let file = StoredFile::of("notes.txt", b"notes");
     let (path, materials) = (

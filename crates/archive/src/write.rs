@@ -3,15 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Seek, Write};
 
+use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA};
 use serde::Serialize;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use crate::course::Course;
 use crate::folder::{self, Content};
-use crate::kinds::StoredFile;
+use crate::kinds::{Policy, StoredFile};
 use crate::manifest::{Entry, FILES_DIR, FORMAT, MANIFEST, Manifest, RECORD_DIR, VERSION};
-use crate::{Problem, Result};
+use crate::{NEW_ACCESS_CODE, Problem, Result};
 
 /// The Unix permissions of files in the archive: readable by everyone.
 const FILE_MODE: u32 = 0o644;
@@ -50,6 +51,21 @@ impl<W: Write + Seek> Writer<W> {
             }
         }
         Ok(writer)
+    }
+
+    /// Adds the course as JSON files for scripts, with its materials and attachments under their digests. Call this
+    /// before [`Self::missing_files`].
+    pub fn json_files(&mut self, course: &Course) -> Result<()> {
+        let course = for_scripts(course);
+        for (path, text) in course.to_files()? {
+            self.add(path.into(), &text, false)?;
+        }
+        for file in course.files() {
+            let path = format!("{FILES_DIR}{}", file.digest);
+            let file = StoredFile { executable: false, ..file.clone() };
+            self.missing.entry(file.digest.clone()).or_default().push(Missing { path, prefix: String::new(), file });
+        }
+        Ok(())
     }
 
     /// Returns the course's files whose content the archive still needs.
@@ -107,4 +123,18 @@ impl<W: Write + Seek> Writer<W> {
         self.add(MANIFEST.to_owned(), &text, false)?;
         Ok(self.zip.finish().map_err(std::io::Error::from)?)
     }
+}
+
+/// Returns the course as its JSON files show it: with the settings that a folder leaves implicit, and without tests and
+/// access codes.
+fn for_scripts(course: &Course) -> Course {
+    let mut course = Course { checkers: Vec::new(), ..course.clone() };
+    course.about.grace_seconds.get_or_insert(DEFAULT_GRACE_SECONDS);
+    course.about.student_quota_bytes.get_or_insert(DEFAULT_STUDENT_QUOTA);
+    course.about.course_quota_bytes.get_or_insert(DEFAULT_COURSE_QUOTA);
+    course.policy = Policy::new(&course.policy.to_message());
+    for code in course.quizzes.iter_mut().filter_map(|quiz| quiz.quiz.get_mut("access_code")) {
+        *code = NEW_ACCESS_CODE.into();
+    }
+    course
 }

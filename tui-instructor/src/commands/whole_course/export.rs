@@ -64,6 +64,9 @@ fn create_private(path: &Path) -> Result<File> {
 
 async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Session) -> Result<()> {
     let mut archive = Writer::new(BufWriter::new(create_private(path)?), &found.course).map_err(invalid)?;
+    if !args.folder_only {
+        archive.json_files(&found.course).map_err(invalid)?;
+    }
     let mut files = Files::new(found.places.clone())?;
     for file in archive.missing_files() {
         archive.file(&files.read(&file, session).await?).map_err(invalid)?;
