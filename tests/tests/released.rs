@@ -4,6 +4,8 @@
 //! A release's public API is recorded in `proto/releases/VERSION.tsv`. The release's other files are in
 //! `tests/released/VERSION/`.
 
+mod script;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -26,16 +28,20 @@ use tonic::transport::Endpoint;
 #[derive(Clone, Copy)]
 struct Release {
     version: &'static str,
+    /// The release's feature level.
+    level: u32,
     /// When the term's data was stored, in Unix milliseconds. The nodes' clocks are set back to this time, so that due
     /// dates don't pass and tokens don't expire.
     stored_at_ms: u128,
 }
 
 /// Release 0.1.0, at commit a082e106.
-const V0_1_0: Release = Release { version: "0.1.0", stored_at_ms: 1_798_106_400_000 };
+const V0_1_0: Release = Release { version: "0.1.0", level: 8, stored_at_ms: 1_798_106_400_000 };
 /// Release 0.2.0, at commit a41340ec.
-const V0_2_0: Release = Release { version: "0.2.0", stored_at_ms: 1_798_268_132_827 };
-const RELEASES: [Release; 2] = [V0_1_0, V0_2_0];
+const V0_2_0: Release = Release { version: "0.2.0", level: 9, stored_at_ms: 1_798_268_132_827 };
+/// Release 0.3.0, at commit 14fcf2cd.
+const V0_3_0: Release = Release { version: "0.3.0", level: 10, stored_at_ms: 1_798_427_522_925 };
+const RELEASES: [Release; 3] = [V0_1_0, V0_2_0, V0_3_0];
 
 impl Release {
     fn file(self, name: &str) -> PathBuf {
@@ -250,7 +256,10 @@ fn is_corrected(release: Release, difference: &str) -> bool {
     let path = difference.split(": ").next().unwrap_or_default();
     read_tsv(&repository("tests/released/corrected.tsv"))
         .iter()
-        .filter(|row| !row[0].starts_with('#') && row.get(2).is_none_or(|version| version == release.version))
+        .filter(|row| {
+            !row[0].starts_with('#')
+                && row.get(2).is_none_or(|versions| versions.split(' ').any(|it| it == release.version))
+        })
         .any(|row| matches_glob(path, &row[0]))
 }
 
@@ -298,6 +307,11 @@ fn data_from_0_1_0_gives_same_output() {
 #[test]
 fn data_from_0_2_0_gives_same_output() {
     check_term(V0_2_0);
+}
+
+#[test]
+fn data_from_0_3_0_gives_same_output() {
+    check_term(V0_3_0);
 }
 
 /// Sends an update that omits the `bonus` setting, with the headers of various old and new clients. The setting must be
