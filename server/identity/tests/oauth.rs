@@ -118,7 +118,6 @@ fn is_signed_in(result: &Result<FinishOutcome, FinishError>) -> bool {
 }
 
 #[tokio::test]
-#[ignore = "needs Node.js"]
 async fn okta_is_not_sent_duplicate_client_credentials() {
     let okta = Mock::start(|request| {
         let is_doubled = request.has_authorization && request.form.contains_key("client_id");
@@ -130,7 +129,6 @@ async fn okta_is_not_sent_duplicate_client_credentials() {
 }
 
 #[tokio::test]
-#[ignore = "needs Node.js"]
 async fn device_code_request_includes_pkce_for_keycloak() {
     let keycloak = Mock::start(|request| {
         let lacks_pkce = request.path == "/device" && !request.form.contains_key("code_challenge_method");
@@ -144,7 +142,6 @@ async fn device_code_request_includes_pkce_for_keycloak() {
 
 /// Entra ID only lists an application's own signing key if the discovery URL includes the application's id.
 #[tokio::test]
-#[ignore = "needs Node.js"]
 async fn entra_application_key_is_discovered() {
     let entra = Mock::start(|request| (request.path == "/keys").then(|| json!({"keys": []})));
     assert!(entra.sign_in("").await.is_err());
@@ -153,7 +150,6 @@ async fn entra_application_key_is_discovered() {
 }
 
 #[tokio::test]
-#[ignore = "needs Node.js"]
 async fn refused_sign_in_includes_reason_from_provider() {
     let entra = Mock::start(|request| {
         let description = "AADSTS53003: Access has been blocked by Conditional Access policies.\r\nTrace ID: 1";
@@ -164,7 +160,6 @@ async fn refused_sign_in_includes_reason_from_provider() {
 }
 
 #[tokio::test]
-#[ignore = "needs Node.js"]
 async fn invalid_client_error_aborts_sign_in() {
     let entra = Mock::start(|request| (request.path == "/token").then(|| error("invalid_client", "AADSTS7000218")));
     let result = entra.sign_in("").await;
@@ -172,7 +167,6 @@ async fn invalid_client_error_aborts_sign_in() {
 }
 
 #[tokio::test]
-#[ignore = "needs Node.js"]
 async fn browser_sign_in_forces_login_prompt() {
     let started = Mock::start(|_| None).provider("").begin_in_browser(4711, &SealingKey::new(&[1; 32]), 0).await;
     assert!(started.unwrap().url.ends_with("&prompt=login"));
