@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use jiff::{Timestamp, ToSpan as _, Zoned};
+use jiff::Timestamp;
 use serde_json::Value;
 
 use super::sample::{self, COURSE, Classmate, NONE, STUDENT, Sample, Thread};
@@ -39,7 +39,8 @@ pub fn play(demo: &Demo<'_>, sample: &Sample) -> Result {
 /// Creates and grades three labs on paper in the past weeks.
 fn hold_labs(staff: &Account<'_>, sample: &Sample) -> Result {
     for (number, title) in (1..).zip(["The interpreter", "Names and types", "Reading error messages"]) {
-        let due = format!("{} 18:00", Zoned::now().date().saturating_sub((23_i64 - 7 * number).days()));
+        let day = Timestamp::now() - Duration::from_hours(24 * (23 - 7 * number));
+        let due = day.strftime("%F 18:00").to_string();
         staff.once(&format!("lab{number}"), || {
             let mut create = staff.command(&["assignment", "create", &format!("{COURSE}/lab{number}")])?;
             create.args(["--title", &format!("Lab {number}: {title}"), "--points", "5", "--type", "on-paper"]);
