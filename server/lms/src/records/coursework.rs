@@ -11,7 +11,7 @@ use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, has_ended, of_attempt, total};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, grade, submission};
-use crate::store::keys::key1;
+use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, levels, tables};
 
@@ -24,11 +24,22 @@ const MAX_RESULTS: usize = 50;
 const MAX_ATTEMPTS: usize = 5;
 /// A probability of 1, in millionths.
 const ONE: i64 = 1_000_000;
+/// A student struggles if at least `STRUGGLE_MISSES` of their latest `LATEST_RESULTS` answers were wrong. One lucky
+/// guess therefore doesn't end the struggle.
+const LATEST_RESULTS: usize = 4;
+const STRUGGLE_MISSES: usize = 3;
+/// The highest level of a student who struggles, however good their earlier results were.
+const STRUGGLE_LEVEL: i64 = ONE / 3;
+/// How long a struggle lowers the level. Without an end, a student who has seen every question could never recover.
+const STRUGGLE_MS: i64 = 14 * 24 * 60 * 60 * 1000;
 
 /// A student's assignment results in one course, oldest first.
 #[derive(Debug, Default)]
 pub(crate) struct Coursework {
     results: Vec<AssignmentResult>,
+    /// Whether the student struggles with their latest questions, of whichever topics.
+    struggles: bool,
+    now_ms: i64,
 }
 
 #[derive(Debug)]
@@ -42,7 +53,7 @@ impl Coursework {
     pub(crate) fn read(view: &View<'_>, course_id: &str, user_id: &str) -> Result<Self> {
         let mut results = Vec::new();
         if !levels::has_adaptive_tutor(view.store)? {
-            return Ok(Self { results });
+            return Ok(Self::default());
         }
         for assignment in assignment::published_assignments(view.store, course_id)?.into_iter().rev() {
             // Skip quizzes, whose answers are already counted. Skip anonymously graded work, whose result would
@@ -62,7 +73,9 @@ impl Coursework {
             }
         }
         results.reverse();
-        Ok(Self { results })
+        let learner = view.store.record(tables::Learners, &key2(course_id, user_id))?;
+        let struggles = learner.is_some_and(|learner| is_struggle(&learner.latest_results));
+        Ok(Self { results, struggles, now_ms: view.now_ms })
     }
 
     /// Returns the topics that have results. A topic can occur more than once.
@@ -78,7 +91,15 @@ impl Coursework {
 
     /// Returns the student's mastery of `skill.topic` in millionths, or `None` if there is too little data.
     pub(crate) fn level(&self, skill: &SkillRecord) -> Option<i64> {
-        weighted_mean(std::iter::once(answers_estimate(skill)).chain(self.on_topic(&skill.topic).iter().map(estimate)))
+        let results = self.on_topic(&skill.topic);
+        let level = weighted_mean(std::iter::once(answers_estimate(skill)).chain(results.iter().map(estimate)));
+        if self.struggles_with(skill) { Some(lowered(level)) } else { level }
+    }
+
+    fn struggles_with(&self, skill: &SkillRecord) -> bool {
+        let missed_last = skill.latest_results.last() == Some(&false);
+        self.now_ms - skill.answered_at_ms < STRUGGLE_MS
+            && (is_struggle(&skill.latest_results) || (self.struggles && missed_last))
     }
 
     /// Returns how much the assignment results raise or lower the student's mastery of `skill.topic`, compared with
@@ -89,8 +110,26 @@ impl Coursework {
 
     /// Returns the student's mastery across all topics in millionths, or `None` if there is too little data.
     pub(crate) fn overall_level<'a>(&self, skills: impl Iterator<Item = &'a SkillRecord>) -> Option<i64> {
-        weighted_mean(skills.map(answers_estimate).chain(self.results.iter().map(|result| estimate(&result.summary))))
+        let mut struggles = false;
+        let skills = skills.inspect(|skill| struggles |= self.struggles && self.struggles_with(skill));
+        let results = self.results.iter().map(|result| estimate(&result.summary));
+        let level = weighted_mean(skills.map(answers_estimate).chain(results));
+        if struggles { Some(lowered(level)) } else { level }
     }
+}
+
+/// Appends an answer's result, and forgets results that no longer matter.
+pub(crate) fn push_result(latest: &mut Vec<bool>, right: bool) {
+    latest.push(right);
+    latest.drain(..latest.len().saturating_sub(LATEST_RESULTS));
+}
+
+fn is_struggle(latest: &[bool]) -> bool {
+    latest.iter().filter(|right| !**right).count() >= STRUGGLE_MISSES
+}
+
+fn lowered(level: Option<i64>) -> i64 {
+    level.unwrap_or(ONE).min(STRUGGLE_LEVEL)
 }
 
 /// Estimates mastery from a student's answers to questions, and returns `(estimate, weight)`. Until the mastery model

@@ -38,7 +38,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
 pub use guarded::guard_answer;
 pub(crate) use moderation::{hide_message, make_thread_private};
@@ -349,7 +349,13 @@ fn set_read(tx: &mut Tx<'_, '_>, thread: &ThreadRecord, through: u32) {
     tx.put_raw(tables::ThreadReads, key, through.to_be_bytes().to_vec());
 }
 
+/// Returns the number of the last message that the caller has read. For staff, a chat with the tutor counts as read
+/// until the student asks for a person or an answer needs approval.
 fn last_read(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
+    let is_chat = thread.asked_of() == AskedOf::Tutor && !waits_for_staff(thread);
+    if is_chat && !is_asker(thread, view.actor.user_id()) && view.store.feature_level()? >= levels::TUTOR_CHAT {
+        return Ok(thread.message_count);
+    }
     let mark = view.store.get(Table::ThreadReads, &key2(view.actor.user_id(), &thread.thread_id))?;
     Ok(mark.and_then(|bytes| bytes.try_into().ok()).map_or(0, u32::from_be_bytes))
 }

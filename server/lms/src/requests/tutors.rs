@@ -129,6 +129,7 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
         staff_answers: threads::staff_answers::for_tutor(view, &access, &assignments.assignments)?,
         total: if access.is_student() { grades::list_my_grades(view, &grades_request)?.total } else { None },
         records_confidence: levels::has_adaptive_tutor(view.store)?,
+        mistakes: quizzes::practice::mistakes::for_tutor(view, &access)?,
         now_ms: view.now_ms,
         tutor_mode: access.course.tutor_mode,
         thread: Some(messages),

@@ -116,6 +116,9 @@ pub const PROVIDER_CLAIMS: u32 = 10;
 /// From this level, coursework counts towards mastery, practice gets no harder after a wrong answer, and the tutor
 /// records its confidence in each answer.
 pub const ADAPTIVE_TUTOR: u32 = 10;
+/// From this level, a student's latest results and mistakes are stored, and chats with the tutor aren't unread for
+/// staff.
+pub const TUTOR_CHAT: u32 = 11;
 /// From this level, students can join a team that has saved a draft, until the team submits.
 pub const JOIN_AFTER_DRAFT: u32 = 10;
 /// From this level, students can run the public tests on a runner.

@@ -141,6 +141,8 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         Table::Skills => {
             let skill: SkillRecord = decode(table, value)?;
             let record = Record::new("skill").text("topic", skill.topic).time("answered_at", skill.answered_at_ms);
+            let wrong: Vec<String> = skill.mistakes.into_iter().map(|mistake| mistake.answer).collect();
+            let record = if wrong.is_empty() { record } else { record.text("wrong_answers", wrong.join("\n")) };
             Some(record.number("answers", skill.answers).number("right", skill.right))
         }
         Table::Practice => {

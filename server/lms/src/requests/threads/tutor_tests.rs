@@ -337,3 +337,15 @@ fn old_feature_level_keeps_original_refusal_text() {
     let Some(outcome::Result::Refusal(refusal)) = outcome.result else { panic!("{outcome:?}") };
     assert_eq!(refusal.message, "message 1 of cs101/1 is no answer of the tutor or of a student");
 }
+
+#[test]
+fn chat_is_unread_for_staff_only_after_hand_over() {
+    let mut class = class();
+    ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
+    answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
+    let unread =
+        |class: &Class| ["ada", "tom", "ines"].map(|who| get(class, who).unwrap().thread.unwrap().unread_count);
+    assert_eq!(unread(&class), [1, 0, 0]);
+    hand_over(&mut class, "ada").unwrap();
+    assert_eq!(unread(&class), [1, 2, 2]);
+}

@@ -8,10 +8,11 @@ use lectern_proto::internal::v1::{LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{ItemContent, ItemKind};
 
 use crate::access::context::Tx;
+use crate::records::coursework::push_result;
 use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
 use crate::records::quizzes::beliefs;
 use crate::store::keys::{key1, key2, key3};
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// A student's first answer to a question.
 pub(crate) struct FirstAnswer {
@@ -53,10 +54,17 @@ pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers
     let mut stored: LearnerRecord = tx.store.record(tables::Learners, &learner_key)?.unwrap_or_default();
     let mut learner = beliefs::learner(&stored);
     let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
+    let keeps_results = tx.store.feature_level()? >= levels::TUTOR_CHAT;
     for answer in answers {
         for topic in &answer.topics {
             if !topic_states.contains_key(topic) {
                 topic_states.insert(topic.clone(), read_topic_state(&*tx.store, course_id, user_id, topic)?);
+            }
+        }
+        if keeps_results {
+            push_result(&mut stored.latest_results, answer.right);
+            for state in topic_states.values_mut().filter(|state| answer.topics.contains(&state.skill.topic)) {
+                push_result(&mut state.skill.latest_results, answer.right);
             }
         }
         let item_key = key1(&answer.item_id);

@@ -13,7 +13,7 @@ use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{attempt, bank, beliefs, results, score};
 use crate::requests::quizzes::content::{self, MAX_DIFFICULTY};
-use crate::requests::quizzes::practice::views;
+use crate::requests::quizzes::practice::{mistakes, views};
 use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
 use crate::store::keys::{ID_BYTES, key1, key2, key3};
@@ -115,6 +115,9 @@ pub(crate) fn answer_practice(
     let counted = is_answered && seen.is_none();
     if counted {
         learning::learn(tx, &course_id, &user_id, &[FirstAnswer::new(&asked.item_id, &content, mark.right)])?;
+    }
+    if is_answered {
+        mistakes::record(tx, &course_id, &asked, &content, &question)?;
     }
     let missed_difficulty = if !mark.right && levels::has_adaptive_tutor(&*tx.store)? { content.difficulty } else { 0 };
     tx.put(tables::Practice, key, &PracticeRecord { done: true, missed_difficulty, ..asked });

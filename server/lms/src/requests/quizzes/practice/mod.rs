@@ -20,6 +20,7 @@
 //!   attempts (`LessonRecord`).
 
 pub(crate) mod asking;
+pub(crate) mod mistakes;
 pub(crate) mod release;
 pub(crate) mod views;
 

@@ -449,3 +449,30 @@ fn practice_keeps_chosen_explanation_style() {
     assert_eq!(first_page(&class, "bob", 0).chosen_style(), v1::ExplanationStyle::Unspecified);
     assert_eq!(class.world.run::<v1::SetExplanationStyleResponse>("tom", set).unwrap_err(), "WRONG_ROLE");
 }
+
+#[test]
+fn three_wrong_answers_outweigh_good_homework() {
+    use v1::ExplanationStyle::{Hints, WorkedExample};
+    for (level, expected) in [(levels::TUTOR_CHAT - 1, Hints), (levels::TUTOR_CHAT, WorkedExample)] {
+        let mut class = graded_class();
+        class.world.set_feature_level(level);
+        add_items(&mut class, items(10, "loops")).unwrap();
+        release(&mut class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
+        let styles =
+            [false, false, false, true, true].map(|right| practise(&mut class, "bob", right).topics[0].style());
+        assert_eq!(styles[1..], [Hints, expected, expected, Hints], "level {level}");
+    }
+}
+
+#[test]
+fn wrong_answers_add_up_across_topics() {
+    let mut class = Class::new();
+    add_items(&mut class, ["loops", "lists", "sets"].into_iter().flat_map(|topic| items(1, topic)).collect()).unwrap();
+    release(&mut class, "tom", &[1, 2, 3]).unwrap();
+    for _ in 0..3 {
+        practise(&mut class, "ada", false);
+    }
+    let mastery = first_page(&class, "ada", 10);
+    assert_eq!(mastery.overall_style(), v1::ExplanationStyle::WorkedExample);
+    assert_eq!(mastery.topics.iter().map(|topic| topic.percent).collect::<Vec<_>>(), [Some(33); 3]);
+}
