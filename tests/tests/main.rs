@@ -63,6 +63,7 @@ mod term_instructor;
 mod term_student;
 mod tls;
 mod tutor;
+mod tutor_chat;
 mod tutor_finds;
 mod tutors;
 mod upgrade;

@@ -65,7 +65,7 @@ fn assert_cites_notes(done: &Value) {
     let citations = answer["citations"].as_array().expect("citations");
     assert!(!citations.is_empty(), "the answer has no citations: {done}");
     assert!(citations.iter().all(|it| it["material"] == "notes" && it["pages"] == json!([1])), "{done}");
-    assert!(done["body"].as_str().expect("a text").contains("[1] Notes, page 1"), "{done}");
+    assert!(done["body"].as_str().expect("a text").contains("Notes, page 1"), "{done}");
 }
 
 /// Covers three cases. A streamed answer has citations. A student disconnects while another student's question is

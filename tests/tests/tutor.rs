@@ -21,20 +21,15 @@ fn kinds(events: &[Value]) -> Vec<&str> {
 /// The tutor's answer cites course pages. The staff can read and endorse the answer, and take over the thread.
 #[test]
 fn staff_can_endorse_and_take_over_answer() {
-    let tutored = TutoredClass::new(1, answer("When the condition becomes false, the loop ends [1]. Try it [7]."));
+    let tutored = TutoredClass::new(1, answer("When the condition becomes false, the loop ends. Try a[7]."));
     let events = tutored.ask(QUESTION);
     let (last, before) = events.split_last().expect("events");
-    assert_eq!(kinds(before), ["excerpts", "piece", "piece", "piece"]);
-    let first = before[1]["text"].as_str().expect("a text");
-    assert!(first.contains("A while loop repeats its body") && first.contains("Notes, page 1"), "the page: {first}");
+    assert_eq!(kinds(before), ["excerpts", "piece", "piece"]);
     assert_eq!(before[0]["excerpts"][0]["citation"]["pages"], serde_json::json!([1]));
     assert_eq!(last["answer"]["citations"][0]["material"], "notes");
     assert_eq!(last["answer"]["end"], "answered");
     let body = last["body"].as_str().expect("a text");
-    assert!(
-        body.contains("the loop ends [1]. Try it.") && body.contains("[1] Notes, page 1") && !body.contains("[7]"),
-        "{body}"
-    );
+    assert_eq!(body, "When the condition becomes false, the loop ends. Try a[7].\n\n*Sources: Notes, page 1.*");
 
     let staff_view = thread(&tutored.class.instructor, 1);
     assert_eq!(staff_view["messages"][1]["body"], last["body"]);
@@ -109,8 +104,8 @@ fn answers_due_date_and_syllabus_questions() {
     assert!(last["body"].to_string().contains("2031-05-0") && tutored.fake().requests().is_empty(), "{last}");
 
     let reply = tutored.ask("how many points do I need to pass");
-    let first = reply[1]["text"].as_str().expect("a text");
-    assert!(first.contains("You pass with 50 of 100 points.\n\n— Syllabus\n"), "{first}");
+    assert_eq!(reply[0]["excerpts"][0]["citation"]["title"], "Syllabus");
+    assert!(tutored.fake().requests()[0].to_string().contains("You pass with 50 of 100 points."));
 }
 
 #[test]

@@ -3,20 +3,18 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use lectern_search::Passage;
 use serde_json::Value;
 
 use crate::breaker::Breaker;
 use crate::budget::{Estimate, PromptTruncated};
-use crate::citations::{Cited, Sources};
+use crate::catalogue::Catalogue;
+use crate::choice::{Choice, Chosen, NoModel};
 use crate::client::{Client, Limits};
-use crate::fallback::{self, Step};
-use crate::fences::Fences;
 use crate::leaks::{Guard, Verdict};
 use crate::queue::{Queue, Refused, Ticket};
 use crate::quota::{Exceeded, Quotas};
 use crate::release::{Release, Released};
-use crate::request::{self, Model, Question, Request};
+use crate::request::{self, Model, Request};
 use crate::stream::End;
 
 /// Answers questions using one Ollama server.
@@ -29,22 +27,8 @@ pub struct Tutor {
     breaker: Mutex<Breaker>,
     quotas: Mutex<Quotas>,
     estimate: Mutex<Estimate>,
-    /// The model's cloud host. `None` until Ollama has been asked, and `Some(None)` for a local model.
-    #[allow(clippy::option_option, reason = "distinguishes an unknown host from a local model")]
-    cloud: Mutex<Option<Option<String>>>,
-    admission: Mutex<Admission>,
-}
-
-/// Whether the model may answer students.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Admission {
-    /// The model answers.
-    #[default]
-    Answers,
-    /// The model answers, but students are warned that it failed the accuracy test in the `facts` module.
-    AnswersWithWarning,
-    /// The model isn't asked.
-    QuoteOnly,
+    catalogue: Catalogue,
+    choice: Choice,
 }
 
 /// The interval between requests that keep the model loaded.
@@ -66,22 +50,16 @@ pub struct Requester<'a> {
 pub enum Event {
     /// The student's position in the queue. 0 means that the wait is over.
     Waiting(usize),
-    /// The passages that search found.
-    Excerpts(Vec<Passage>),
-    /// The best passage in full, shown before the model starts answering.
-    BestPassage(Box<Passage>),
+    /// The question is about to be sent to the model with this name.
+    Model(String),
     /// The question is about to be sent to a cloud model at this host.
     Cloud(String),
     /// The question is about to be sent to a model that failed the accuracy test in the `facts` module.
     UnreliableModel,
-    /// A sentence from the model.
-    Sentence(Cited),
-    /// A sentence was withheld, and the answer ends here.
+    /// A sentence or code block from the model.
+    Sentence(String),
+    /// A sentence or code block was withheld.
     Withheld(Verdict),
-    /// The model didn't answer, so this passage is quoted verbatim instead.
-    Quotation(Box<Passage>),
-    /// Search found nothing, so the student should ask the instructor.
-    AskInstructor,
 }
 
 /// The result of answering a question.
@@ -89,10 +67,9 @@ pub enum Event {
 pub enum Outcome {
     /// The model answered. Contains the reason its stream ended.
     Answered(End),
-    /// The model didn't answer or didn't finish, so the best passage was quoted.
+    /// The model didn't answer or didn't finish, so the caller must show something else. `None` if no model
+    /// is available.
     FellBack(Option<End>),
-    /// Search found no passages.
-    NothingFound,
     /// The student disconnected.
     Abandoned,
 }
@@ -111,28 +88,28 @@ pub enum Denied {
 impl Tutor {
     /// Creates a tutor for the given model, queue and quotas.
     pub fn new(client: Client, model: Model, limits: Limits, queue: Arc<Queue>, quotas: Quotas) -> Tutor {
-        let (breaker, estimate, cloud) = (Mutex::default(), Mutex::default(), Mutex::default());
-        let admission = Mutex::default();
-        Tutor { client, model, limits, queue, breaker, quotas: Mutex::new(quotas), estimate, cloud, admission }
+        Tutor {
+            catalogue: Catalogue::new(client.clone()),
+            choice: Choice::default(),
+            client,
+            model,
+            limits,
+            queue,
+            breaker: Mutex::default(),
+            quotas: Mutex::new(quotas),
+            estimate: Mutex::default(),
+        }
     }
 
-    /// Sets whether the model may answer students.
-    pub fn set_admission(&self, admission: Admission) {
-        *lock(&self.admission) = admission;
+    /// Sets the rules for choosing the model. By default, the named model answers without a test.
+    #[must_use]
+    pub fn with_choice(self, choice: Choice) -> Tutor {
+        Tutor { choice, ..self }
     }
 
-    fn admission(&self) -> Admission {
-        *lock(&self.admission)
-    }
-
-    /// Returns the digest of the model's files, or `None` if Ollama doesn't have the model.
-    pub async fn model_digest(&self) -> Result<Option<String>, String> {
-        self.client.model_digest(&self.model.name).await
-    }
-
-    /// Returns the current estimate of token counts, for building a prompt.
-    pub fn estimate(&self) -> Estimate {
-        lock(&self.estimate).clone()
+    /// Returns the model that would answer now.
+    pub async fn choose_model(&self) -> Result<Chosen, NoModel> {
+        self.choice.choose(&self.catalogue, &self.model).await
     }
 
     /// Keeps the model loaded in Ollama. Runs until dropped.
@@ -141,48 +118,16 @@ impl Tutor {
     /// that student disconnected.
     pub async fn keep_loaded(&self) {
         loop {
-            if self.admission() == Admission::QuoteOnly {
-                tokio::time::sleep(LOAD_RETRY_INTERVAL).await;
-                continue;
-            }
-            let loaded = async {
-                let cloud = self.fetch_cloud_host().await?;
-                // A cloud model doesn't need loading.
-                if cloud.is_none() { self.client.load(&request::load(&self.model)).await } else { Ok(()) }
-            };
-            let pause = match loaded.await {
-                Ok(()) => KEEP_LOADED_INTERVAL,
-                Err(error) => {
-                    tracing::debug!("{} is not loaded: {error}", self.model.name);
-                    LOAD_RETRY_INTERVAL
+            let mut pause = LOAD_RETRY_INTERVAL;
+            if let Ok(Chosen { model, entry, is_admitted: true, .. }) = self.choose_model().await
+                && entry.cloud_host().is_none()
+            {
+                match self.client.load(&request::load(&model)).await {
+                    Ok(()) => pause = KEEP_LOADED_INTERVAL,
+                    Err(error) => tracing::debug!("{} is not loaded: {error}", model.name),
                 }
-            };
-            tokio::time::sleep(pause).await;
-        }
-    }
-
-    /// Asks Ollama for the model's cloud host and caches the result. Returns `None` for a local model.
-    async fn fetch_cloud_host(&self) -> Result<Option<String>, String> {
-        let cloud = self.client.cloud_host(&self.model.name).await?;
-        *lock(&self.cloud) = Some(cloud.clone());
-        Ok(cloud)
-    }
-
-    /// Returns the cloud host that a question would be sent to, or `None` for a local model.
-    ///
-    /// Fails if the configuration forbids cloud models, or if Ollama can't say where the model runs.
-    async fn allowed_cloud_host(&self) -> Result<Option<String>, End> {
-        let known = lock(&self.cloud).clone();
-        let cloud = match known {
-            Some(cloud) => cloud,
-            None => self.fetch_cloud_host().await.map_err(End::UpstreamError)?,
-        };
-        match cloud {
-            Some(host) if !self.model.cloud => {
-                tracing::warn!("{} runs at {host}, but ollama.cloud does not allow that", self.model.name);
-                Err(End::Cancelled)
             }
-            cloud => Ok(cloud),
+            tokio::time::sleep(pause).await;
         }
     }
 
@@ -194,7 +139,7 @@ impl Tutor {
         Ok(ticket)
     }
 
-    /// Waits for the ticket's turn, then answers the question. The caller is responsible for releasing the ticket.
+    /// Waits for the ticket's turn, then sends the model the request from `build`. The caller releases the ticket.
     ///
     /// `show` receives each event and returns false if the student has disconnected. The model is stopped if `show`
     /// returns false or if this future is dropped.
@@ -203,85 +148,50 @@ impl Tutor {
     pub async fn answer(
         &self,
         ticket: &mut Ticket,
-        question: &Question<'_>,
+        build: impl FnOnce(&Model, &Estimate) -> Option<Request>,
         guard: Guard,
-        nonce: [u8; 8],
         mut show: impl FnMut(Event) -> bool,
         on_truncated: impl FnOnce(PromptTruncated),
     ) -> Outcome {
-        let found = question.passages.to_vec();
-        if found.is_empty() {
-            show(Event::AskInstructor);
-            return Outcome::NothingFound;
-        }
-        if !show(Event::Excerpts(found.clone())) {
-            return Outcome::Abandoned;
-        }
-        let Some(request) = request::build(&self.model, &self.estimate(), &Fences::new(nonce), question) else {
-            return quote(found, Some(End::Refused("there is no room for an excerpt".into())), &mut show);
-        };
-        if !self.may_ask_model() {
-            return quote(found, None, &mut show);
-        }
-        if !found.first().cloned().is_none_or(|best| show(Event::BestPassage(Box::new(best)))) {
-            return Outcome::Abandoned;
-        }
-        let release = Release::new(guard, Sources::new(&question.passages[..request.passages]));
-        match self.ask_model(ticket, &request, release, &mut show, on_truncated).await {
-            Outcome::FellBack(end) => quote(found, end, &mut show),
-            outcome => outcome,
-        }
-    }
-
-    /// Returns false if the model isn't allowed to answer, or if the circuit breaker is blocking requests.
-    ///
-    /// The question should then skip the queue. Otherwise it could wait behind the breaker's trial request, which runs
-    /// until its timeout if the model is unresponsive.
-    fn may_ask_model(&self) -> bool {
-        self.admission() != Admission::QuoteOnly && !lock(&self.breaker).is_blocking(Instant::now())
-    }
-
-    /// Waits for the ticket's turn, sends `request` to the model, and shows the sentences that `release` lets through.
-    /// If the model gives no answer, returns [`Outcome::FellBack`], and the caller must show something else.
-    pub async fn ask_model(
-        &self,
-        ticket: &mut Ticket,
-        request: &Request,
-        mut release: Release,
-        show: &mut impl FnMut(Event) -> bool,
-        on_truncated: impl FnOnce(PromptTruncated),
-    ) -> Outcome {
-        if !self.may_ask_model() {
+        // Skip the queue. Otherwise the question could wait behind the breaker's trial request, which runs until its
+        // timeout if the model is unresponsive.
+        if lock(&self.breaker).is_blocking(Instant::now()) {
             return Outcome::FellBack(None);
         }
-        if !wait_for_turn(ticket, show).await {
+        if !wait_for_turn(ticket, &mut show).await {
             return Outcome::Abandoned;
         }
         if !lock(&self.breaker).allow(Instant::now()) {
             return Outcome::FellBack(None);
         }
         let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
-        match self.allowed_cloud_host().await {
-            Ok(None) => {}
-            Ok(Some(host)) => {
-                if !show(Event::Cloud(host)) {
-                    return Outcome::Abandoned;
-                }
+        let chosen = match self.choose_model().await {
+            Ok(chosen) if chosen.is_admitted => chosen,
+            other => {
+                attempt.skip(other.err());
+                return Outcome::FellBack(None);
             }
-            Err(end) => {
-                attempt.report(&end, false);
-                return Outcome::FellBack(Some(end).filter(|end| *end != End::Cancelled));
-            }
-        }
-        if self.admission() == Admission::AnswersWithWarning && !show(Event::UnreliableModel) {
+        };
+        let Some(request) = build(&chosen.model, &lock(&self.estimate)) else {
+            attempt.skip(None);
+            return Outcome::FellBack(Some(End::Refused("the question is too long".into())));
+        };
+        let notices = [
+            Some(Event::Model(chosen.model.name)),
+            chosen.entry.cloud_host().map(|host| Event::Cloud(host.into())),
+            (chosen.has_passed == Some(false)).then_some(Event::UnreliableModel),
+        ];
+        if !notices.into_iter().flatten().all(&mut show) {
             return Outcome::Abandoned;
         }
+        let mut release = Release::new(guard);
         let mut progress = Progress::default();
         let words = |words: &str| {
             let keep_going = release.feed(words).into_iter().all(|released| show(progress.record(released)));
             keep_going && !release.is_stopped()
         };
         let end = self.client.chat(&request.body, self.limits, words).await;
+        let is_stopped = release.is_stopped();
         // If the model was repeating itself, the buffered text is not a real sentence. Discard it.
         let rest = if end == End::Repeats { Vec::new() } else { release.finish() };
         let is_connected = rest.into_iter().all(|released| show(progress.record(released)));
@@ -299,7 +209,7 @@ impl Tutor {
                 Outcome::FellBack(Some(end))
             }
             end @ (End::Stop(_) | End::Length(_) | End::Repeats) if is_connected => Outcome::Answered(end),
-            End::Cancelled if withheld => Outcome::Answered(End::Cancelled),
+            End::Cancelled if is_stopped => Outcome::Answered(End::Cancelled),
             End::Stop(_) | End::Length(_) | End::Repeats | End::Cancelled => Outcome::Abandoned,
             end => Outcome::FellBack(Some(end)),
         }
@@ -308,16 +218,24 @@ impl Tutor {
     /// Generates a complete text without streaming it to a student. Uses the same queue and quotas as questions.
     ///
     /// If the model doesn't finish normally, the inner error says how its stream ended.
-    pub async fn generate(&self, requester: Requester<'_>, body: &Value) -> Result<Result<String, End>, Denied> {
+    pub async fn generate(
+        &self,
+        requester: Requester<'_>,
+        build: impl FnOnce(&Model) -> Value,
+    ) -> Result<Result<String, End>, Denied> {
         let mut ticket = self.enter(requester)?;
         wait_for_turn(&mut ticket, &mut |_| true).await;
         let mut output = String::new();
         let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
-        if let Err(end) = self.allowed_cloud_host().await {
-            attempt.report(&end, false);
-            return Ok(Err(end));
-        }
-        let end = self.client.chat(body, self.limits, |text| {
+        let body = match self.choose_model().await {
+            Ok(chosen) => build(&chosen.model),
+            Err(why) => {
+                let end = End::UpstreamError(why.to_string());
+                attempt.skip(Some(why));
+                return Ok(Err(end));
+            }
+        };
+        let end = self.client.chat(&body, self.limits, |text| {
             output += text;
             true
         });
@@ -354,9 +272,9 @@ struct Progress {
 impl Progress {
     fn record(&mut self, released: Released) -> Event {
         match released {
-            Released::Sentence(cited) => {
+            Released::Sentence(text) => {
                 self.has_sentence = true;
-                Event::Sentence(cited)
+                Event::Sentence(text)
             }
             Released::Withheld(verdict) => {
                 self.withheld = true;
@@ -364,12 +282,6 @@ impl Progress {
             }
         }
     }
-}
-
-/// Falls back to quoting the best passage.
-fn quote(found: Vec<Passage>, end: Option<End>, show: &mut impl FnMut(Event) -> bool) -> Outcome {
-    let Step::Quotation(best) = fallback::step(false, found) else { return Outcome::NothingFound };
-    if show(Event::Quotation(best)) { Outcome::FellBack(end) } else { Outcome::Abandoned }
 }
 
 /// A guard that reports the result of a model request to the circuit breaker. If the guard is dropped before there is a
@@ -380,6 +292,15 @@ struct ModelAttempt<'a> {
 }
 
 impl ModelAttempt<'_> {
+    /// Ends an attempt in which the model wasn't asked. It only counts as a failure if Ollama failed.
+    fn skip(&mut self, why: Option<NoModel>) {
+        if let Some(NoModel::Ollama(error)) = why {
+            return self.report(&End::UpstreamError(error.to_string()), false);
+        }
+        self.reported = true;
+        lock(self.breaker).inconclusive();
+    }
+
     fn report(&mut self, end: &End, withheld: bool) {
         self.reported = true;
         let mut breaker = lock(self.breaker);

@@ -13,7 +13,7 @@ use crate::stream::{Counts, End, Reader};
 const DRAIN_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// The timeout for model metadata requests, which Ollama answers immediately.
-const METADATA_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const METADATA_TIMEOUT: Duration = Duration::from_secs(10);
 /// The timeout for loading a model. It allows for a large model on a slow disk.
 const LOAD_TIMEOUT: Duration = Duration::from_mins(30);
 
@@ -53,6 +53,23 @@ pub enum ClientError {
     Http(#[from] reqwest::Error),
 }
 
+/// A failed request to Ollama.
+#[derive(Debug, thiserror::Error)]
+pub enum CallError {
+    /// The request got no response.
+    #[error("{}", describe_request_error(.0))]
+    Request(#[from] reqwest::Error),
+    /// The response took too long.
+    #[error("it sent nothing for too long")]
+    Timeout(#[from] tokio::time::error::Elapsed),
+    /// Ollama answered with this error message.
+    #[error("{0}")]
+    Refused(String),
+    /// The response has an unexpected form.
+    #[error("it does not answer like Ollama: {0}")]
+    Malformed(#[from] serde_json::Error),
+}
+
 /// A client for one Ollama server.
 #[derive(Debug, Clone)]
 pub struct Client {
@@ -63,7 +80,8 @@ pub struct Client {
 impl Client {
     /// Creates a client for the Ollama server at `address`, such as `http://127.0.0.1:11434`.
     pub fn new(address: &str, connect: Duration) -> Result<Client, ClientError> {
-        let url = reqwest::Url::parse(address).ok().filter(|url| url.host().is_some());
+        let url =
+            reqwest::Url::parse(&format!("{}/", address.trim_end_matches('/'))).ok().filter(|url| url.host().is_some());
         let url = url.ok_or_else(|| ClientError::Address(address.into()))?;
         // Bypass proxies. Prompts contain student data, and the model is nearby and addressed directly.
         let http = reqwest::Client::builder().connect_timeout(connect).no_proxy().build()?;
@@ -76,27 +94,16 @@ impl Client {
         &self.ollama
     }
 
-    /// Returns the cloud host that Ollama forwards a model's requests to, or `None` if the model runs locally.
-    pub async fn cloud_host(&self, model: &str) -> Result<Option<String>, String> {
-        let response = self.post("api/show", &json!({ "model": model }), METADATA_TIMEOUT).await?;
-        Ok(response["remote_host"].as_str().filter(|host| !host.is_empty()).map(str::to_owned))
-    }
-
-    /// Returns the digest of a model's files, or `None` if Ollama does not have the model.
-    pub async fn model_digest(&self, model: &str) -> Result<Option<String>, String> {
-        let response = call(self.http.get(format!("{}api/tags", self.ollama.url_str())), METADATA_TIMEOUT).await?;
-        let matches_model = |name: &str| name == model || name.strip_suffix(":latest") == Some(model);
-        let mut models = response["models"].as_array().into_iter().flatten();
-        let found = models.find(|listed| listed["name"].as_str().is_some_and(matches_model));
-        Ok(found.map(|listed| listed["digest"].as_str().unwrap_or(model).to_owned()))
+    pub(crate) async fn get(&self, path: &str) -> Result<Value, CallError> {
+        call(self.http.get(format!("{}{path}", self.ollama.url_str())), METADATA_TIMEOUT).await
     }
 
     /// Asks Ollama to load a model, and returns once the model is in memory.
-    pub async fn load(&self, body: &Value) -> Result<(), String> {
+    pub async fn load(&self, body: &Value) -> Result<(), CallError> {
         self.post("api/generate", body, LOAD_TIMEOUT).await.map(drop)
     }
 
-    pub(crate) async fn post(&self, path: &str, body: &Value, time_limit: Duration) -> Result<Value, String> {
+    pub(crate) async fn post(&self, path: &str, body: &Value, time_limit: Duration) -> Result<Value, CallError> {
         call(self.http.post(format!("{}{path}", self.ollama.url_str())).json(body), time_limit).await
     }
 
@@ -152,17 +159,17 @@ impl Client {
     }
 }
 
-/// Sends a request, and returns the JSON response or an error message.
-async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<Value, String> {
+/// Sends a request, and returns the JSON response.
+async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<Value, CallError> {
     let exchange = async {
-        let response = request.send().await.map_err(|error| describe_request_error(&error))?;
+        let response = request.send().await?;
         let (status, body) = (response.status(), response.json::<Value>().await.unwrap_or_default());
         if status.is_success() {
             return Ok(body);
         }
-        Err(body["error"].as_str().map_or_else(|| format!("it answered {status}"), str::to_owned))
+        Err(CallError::Refused(body["error"].as_str().map_or_else(|| format!("it answered {status}"), str::to_owned)))
     };
-    timeout(time_limit, exchange).await.unwrap_or_else(|_| Err("it sent nothing for too long".into()))
+    timeout(time_limit, exchange).await?
 }
 
 fn describe_request_error(error: &reqwest::Error) -> String {

@@ -122,8 +122,15 @@ mod tests {
 
     #[test]
     fn request_contains_fenced_passage_and_a_schema() {
-        let model =
-            Model { name: "m".into(), context: 2_048, answer: 256, temperature: 0.2, threads: None, cloud: false };
+        let model = Model {
+            name: "m".into(),
+            context: 2_048,
+            answer: 256,
+            temperature: 0.2,
+            threads: None,
+            cloud: false,
+            thinks: false,
+        };
         let body = request(&model, &Fences::new([7; 8]), "Loops", PASSAGE);
         assert!(body["messages"][1]["content"].as_str().is_some_and(|text| text.starts_with("⟦excerpt 0707")));
         assert_eq!(body["format"]["required"][1], "right");

@@ -3,10 +3,14 @@
 use std::time::Duration;
 
 use lectern_search::without_accents;
-use serde_json::json;
+use ollama_rs::error::OllamaError;
+use ollama_rs::generation::embeddings::request::GenerateEmbeddingsRequest;
+use ollama_rs::models::ModelOptions;
+use tokio::time::timeout;
 
 use crate::budget::truncate;
-use crate::client::Client;
+use crate::catalogue::Catalogue;
+use crate::client::{CallError, Client};
 use crate::request::KEEP_ALIVE;
 
 /// Texts are truncated to this many bytes, because small embedding models don't read more.
@@ -20,6 +24,23 @@ const SYMBOLS: &[char] = &['$', '+', '<', '=', '>', '^', '|', '~'];
 /// An embedding, normalised to unit length.
 pub type Vector = Vec<f32>;
 
+/// Why texts can't be embedded.
+#[derive(Debug, thiserror::Error)]
+pub enum EmbeddingError {
+    /// Ollama doesn't answer.
+    #[error(transparent)]
+    Call(#[from] CallError),
+    /// Ollama couldn't compute the embeddings.
+    #[error(transparent)]
+    Ollama(#[from] OllamaError),
+    /// The model runs at this host.
+    #[error("it runs at {0}, and only a local model may read every question and passage")]
+    Cloud(String),
+    /// A vector is missing or unusable.
+    #[error("its answer has no vector for each text")]
+    NoVector,
+}
+
 /// An embedding model that runs locally in Ollama.
 #[derive(Debug, Clone)]
 pub struct Embedder {
@@ -30,12 +51,19 @@ pub struct Embedder {
 
 impl Embedder {
     /// Looks up and loads a model. Returns `None` if the model isn't installed, or an error if the model can't be used.
-    pub async fn find(client: &Client, name: &str) -> Result<Option<Embedder>, String> {
-        let Some(digest) = client.model_digest(name).await? else { return Ok(None) };
-        if let Some(host) = client.cloud_host(name).await? {
-            return Err(format!("it runs at {host}, and only a local model may read every question and passage"));
+    pub async fn find(client: &Client, name: &str) -> Result<Option<Embedder>, EmbeddingError> {
+        let catalogue = Catalogue::new(client.clone());
+        let mut entry = catalogue.find(name).await?;
+        if entry.digest.is_empty() {
+            return Ok(None);
         }
-        let embedder = Embedder { client: client.clone(), name: name.into(), digest };
+        if entry.cloud_host().is_none() {
+            entry = catalogue.complete(entry).await?;
+        }
+        if let Some(host) = entry.cloud_host() {
+            return Err(EmbeddingError::Cloud(host.into()));
+        }
+        let embedder = Embedder { client: client.clone(), name: entry.name, digest: entry.digest };
         embedder.embed(&["loop".into()]).await?;
         Ok(Some(embedder))
     }
@@ -46,16 +74,17 @@ impl Embedder {
     }
 
     /// Returns one vector for each text.
-    pub async fn embed(&self, texts: &[String]) -> Result<Vec<Vector>, String> {
+    pub async fn embed(&self, texts: &[String]) -> Result<Vec<Vector>, EmbeddingError> {
         let input: Vec<String> = texts.iter().map(|text| preprocess(text)).collect();
         // One thread is enough for a question, and leaves the other cores to the language model.
-        let body = json!({"model": self.name, "input": input, "keep_alive": KEEP_ALIVE, "options": {"num_thread": 1}});
-        let mut response = self.client.post("api/embed", &body, TIMEOUT).await?;
-        let vectors = response.get_mut("embeddings").map(serde_json::Value::take).unwrap_or_default();
-        let vectors: Vec<Vector> = serde_json::from_value(vectors).unwrap_or_default();
+        let options = ModelOptions::default().num_thread(1);
+        let request =
+            GenerateEmbeddingsRequest::new(self.name.clone(), input.into()).options(options).keep_alive(KEEP_ALIVE);
+        let response = timeout(TIMEOUT, self.client.ollama().generate_embeddings(request)).await;
+        let vectors = response.map_err(CallError::from)??.embeddings;
         let is_valid = vectors.len() == texts.len() && vectors.windows(2).all(|two| two[0].len() == two[1].len());
         let vectors = vectors.into_iter().map(normalised).collect::<Option<Vec<_>>>().filter(|_| is_valid);
-        vectors.ok_or_else(|| "its answer has no vector for each text".into())
+        vectors.ok_or(EmbeddingError::NoVector)
     }
 }
 
@@ -106,13 +135,13 @@ mod tests {
         let find = async || Embedder::find(&client, "mini").await;
         assert!(find().await.expect("it answers").is_none());
         fake.install_embedder("mini:latest", |_| Some(vec![0.0, 0.0]));
-        assert!(find().await.expect_err("no direction").contains("no vector"));
+        assert!(find().await.expect_err("no direction").to_string().contains("no vector"));
         fake.install_embedder("mini:latest", |_| Some(vec![3.0, 4.0]));
         let embedder = find().await.expect("it answers").expect("the embedding model is installed");
-        assert_eq!(embedder.embed(&["a".into()]).await, Ok(vec![vec![0.6, 0.8]]));
+        assert_eq!(embedder.embed(&["a".into()]).await.unwrap(), [vec![0.6, 0.8]]);
         fake.move_to_cloud("https://cloud.example.org");
         let embedded_before = fake.embedded().len();
-        assert!(find().await.expect_err("a cloud").contains("cloud.example.org"));
+        assert!(find().await.expect_err("a cloud").to_string().contains("cloud.example.org"));
         assert_eq!(fake.embedded().len(), embedded_before);
     }
 }

@@ -185,7 +185,7 @@ mod tests {
     use lectern_search::Subject;
 
     use super::*;
-    use crate::citations::tests::passage;
+    use crate::fixture::passage;
 
     const PLAIN: &str = "Two divisions\nPython has two operators. The slash always gives a\nfloat. The percent sign gives \
                          the remainder.\n\n>>> 7 % 2\n1\n\nIt is useful for clocks.";

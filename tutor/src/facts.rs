@@ -1,8 +1,14 @@
-//! Tests a language model's accuracy with 30 simple factual questions. Each question is sent in the tutor's normal
-//! prompt, along with the passage that answers it. The test therefore measures the model and not the search.
+//! Tests a language model's accuracy with 30 simple factual questions. Each question is sent
+//! along with the passage that answers it. The test therefore measures the model and not the search.
 //!
 //! An answer is scored by looking for known phrases. This detects a wrong or missing fact, but not a false remark added
 //! to a correct answer.
+
+use std::collections::BTreeMap;
+use std::fs::{self, Permissions};
+use std::io;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
 
 use lectern_search::{Part, Passage};
 use serde::{Deserialize, Serialize};
@@ -10,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use crate::budget::Estimate;
 use crate::client::{Client, Limits};
 use crate::fences::Fences;
-use crate::policy::Level;
 use crate::request::{self, Model, Question};
 use crate::stream::End;
 
@@ -19,6 +24,9 @@ use crate::stream::End;
 pub const MAX_MISSES: usize = 2;
 /// The maximum length of the model's answer to each question, in tokens.
 const ANSWER_TOKENS: usize = 96;
+/// Answers are scored by their phrases, so the model is asked to stay close to the passage.
+const INSTRUCTIONS: &str = "You are the tutor of a course. Answer from the excerpts. Where one of them says it, use its own \
+sentence. Answer in one or two sentences.";
 
 /// A line of `questions/facts.jsonl`.
 #[derive(Debug, Deserialize)]
@@ -51,6 +59,21 @@ impl Score {
     pub fn has_passed(&self) -> bool {
         self.asked > 0 && self.misses.len() <= MAX_MISSES
     }
+}
+
+/// Reads the saved results. They are keyed by digest, so a new version of a model must pass again. A missing or corrupt
+/// file has no results.
+pub fn read_scores(path: &Path) -> BTreeMap<String, Score> {
+    fs::read(path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
+}
+
+/// Saves a model's result beside those of other models.
+pub fn save_score(path: &Path, digest: &str, score: &Score) -> io::Result<()> {
+    let mut scores = read_scores(path);
+    scores.insert(digest.into(), score.clone());
+    lectern_atomic_file::write(path, &serde_json::to_vec_pretty(&scores)?, 0o644)?;
+    // `doctor` usually runs as root, whose umask could make the file unreadable for the account that runs the tutor.
+    fs::set_permissions(path, Permissions::from_mode(0o644))
 }
 
 fn facts() -> Vec<Fact> {
@@ -99,12 +122,10 @@ pub async fn test(
     for fact in &facts {
         on_progress(score.asked, facts.len());
         let question = Question {
-            level: Level::FullExplanation,
-            style: "Answer in one or two sentences.",
-            assignment: None,
-            history: &[],
+            instructions: INSTRUCTIONS,
             passages: &[fact.to_passage()],
             message: &fact.question,
+            ..Question::default()
         };
         // The delimiters around untrusted text in the prompt contain a nonce. A fixed nonce makes the test repeatable,
         // and lets Ollama reuse its cache for the start of the prompt.
@@ -159,8 +180,15 @@ mod tests {
     async fn model_without_correct_answers_fails_accuracy_test() {
         let fake = FakeOllama::start(answer("Good question.")).await.unwrap();
         let client = Client::new(&fake.url(), Limits::WARM.connect).unwrap();
-        let model =
-            Model { name: "fake".into(), context: 2_048, answer: 256, temperature: 0.2, threads: None, cloud: false };
+        let model = Model {
+            name: "fake".into(),
+            context: 2_048,
+            answer: 256,
+            temperature: 0.2,
+            threads: None,
+            cloud: false,
+            thinks: false,
+        };
         let score = test(&client, &model, Limits::WARM, |_, _| ()).await.unwrap();
         assert_eq!((score.asked, score.right(), score.has_passed()), (30, 0, false));
     }

@@ -6,7 +6,7 @@
 //! ```text
 //! question ─► queue, quota ─► policy (how far) ─► passages ─► request ─► Ollama
 //!                                                    │                    │ bytes
-//!              screen ◄─ release (leaks, citations) ◄┼─────────── stream ◄┘
+//!              screen ◄─ release (leak check) ◄──────┼─────────── stream ◄┘
 //!                                                    └─► quotations, when no model answers
 //! ```
 //!
@@ -25,15 +25,18 @@
 pub mod answer;
 pub mod breaker;
 pub mod budget;
-pub mod citations;
+pub mod catalogue;
+pub mod choice;
 pub mod client;
-pub mod code;
 pub mod draft;
 pub mod embedding;
 pub mod extract;
 pub mod facts;
-pub mod fallback;
 pub mod fences;
+#[cfg(test)]
+mod fixture;
+pub mod host;
+pub mod instructions;
 pub mod leaks;
 pub mod policy;
 pub mod queue;
@@ -44,4 +47,5 @@ pub mod request;
 pub mod sections;
 pub mod service;
 pub mod stream;
+pub mod task;
 pub mod test_prompt;

@@ -10,7 +10,7 @@ use std::process::ExitCode;
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use lectern_manual::ManualCommand;
 use lectern_tutor::service::config::Config;
-use lectern_tutor::service::{self, doctor, join};
+use lectern_tutor::service::{self, doctor, join, model_status};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing_subscriber::EnvFilter;
 
@@ -44,6 +44,8 @@ enum Command {
         #[arg(long)]
         retest: bool,
     },
+    /// Say which language model the tutor uses, or how to get one
+    Model(File),
     /// Check the configuration file
     #[command(after_long_help = CONFIG_KEYS_HELP)]
     CheckConfig(File),
@@ -83,14 +85,16 @@ const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brack
     certificate        PEM file with the tutor's certificate
     key                PEM file with its key
   [ollama]
-    url                Ollama's address [http://127.0.0.1:11434]
-    model              the language model's name [qwen3:4b-instruct]
+    url                Ollama's address [OLLAMA_HOST, or http://127.0.0.1:11434]
+    model              the language model's name [an installed chat model,
+                       preferably qwen3:4b-instruct]
     require_test       whether the tutor only quotes until the model has passed
                        the test of `doctor` [true, unless `model` is set]
     embedding          the model that orders passages by meaning, used if Ollama
                        has it; \"\" for none [all-minilm]
     context            the language model's context in tokens [4096]
-    answer             the longest answer in tokens [512]
+    answer             the longest answer in tokens; a thinking model gets 2048
+                       more for its thoughts [512]
     temperature        how much the answers vary [0.2]
     parallel           how many requests Ollama answers at once [1]
     threads            processor threads for the model [0: Ollama chooses]
@@ -134,6 +138,11 @@ fn run(cli: Cli) -> Result<ExitCode, BoxError> {
         Command::CheckConfig(File { config }) => {
             Config::load(&config)?.own_client()?;
             writeln!(std::io::stdout(), "{} is valid", config.display())?;
+            Ok(ExitCode::SUCCESS)
+        }
+        Command::Model(File { config }) => {
+            let line = runtime.block_on(model_status::line(&Config::load(&config)?))?;
+            writeln!(std::io::stdout(), "{line}")?;
             Ok(ExitCode::SUCCESS)
         }
         Command::Doctor { file: File { config }, retest } => {

@@ -49,26 +49,6 @@ impl Level {
     pub fn from_name(name: &str) -> Option<Level> {
         Level::ALL.into_iter().find(|level| level.name() == name)
     }
-
-    /// Returns the prompt instruction for this level.
-    pub fn instruction(self) -> &'static str {
-        match self {
-            Level::Hint => {
-                "Give one hint: where in the material to look, or at what. Do not explain further. Write no code."
-            }
-            Level::GuidingQuestion => {
-                "Ask one question that leads the student to the next step. Do not answer it. Write no code."
-            }
-            Level::Concept => {
-                "Explain the concept behind the question. Do not apply it to the question. Write no code."
-            }
-            Level::AnalogousExample => {
-                "Work through a similar example with other numbers and names. Do not solve the student's own question. \
-                 Write no code."
-            }
-            Level::FullExplanation => "Explain fully, step by step.",
-        }
-    }
 }
 
 /// The subject of a question.

@@ -122,7 +122,7 @@ mod tests {
     use lectern_search::Part;
 
     use super::*;
-    use crate::citations::tests::passage;
+    use crate::fixture::passage;
 
     #[test]
     fn markdown_is_quoted_verbatim_with_its_page_number() {

@@ -1,12 +1,10 @@
-//! Releases the model's answer to the student one sentence at a time. Before it is released, each sentence is stripped
+//! Releases the model's answer to the student one sentence or code block at a time. Each is first stripped
 //! of invisible characters and checked for leaks.
 
 use lectern_search::sentences;
 
-use crate::citations::{Cited, Sources};
-use crate::code::CodeTracker;
 use crate::fences::strip_invisible;
-use crate::leaks::{Guard, Verdict};
+use crate::leaks::{Guard, Verdict, code_in};
 
 /// The maximum size of a sentence. A longer one is withheld, because releasing it in parts could split a guarded phrase.
 const MAX_SENTENCE_BYTES: usize = 16 * 1024;
@@ -15,8 +13,8 @@ const MAX_SENTENCE_BYTES: usize = 16 * 1024;
 #[derive(Debug, Clone, PartialEq)]
 pub enum Released {
     /// The sentence may be shown.
-    Sentence(Cited),
-    /// The sentence reveals a guarded answer. It isn't shown, and the answer ends.
+    Sentence(String),
+    /// The sentence reveals a guarded answer. It isn't shown, and the answer ends unless it is only code.
     Withheld(Verdict),
 }
 
@@ -24,16 +22,16 @@ pub enum Released {
 #[derive(Debug)]
 pub struct Release {
     guard: Guard,
-    sources: Sources,
-    code: CodeTracker,
+    /// The answer's code so far, because a solution can be spread over several blocks.
+    code: String,
     buffer: String,
     stopped: bool,
 }
 
 impl Release {
-    /// Starts an answer that is checked by `guard` and may cite `sources`.
-    pub fn new(guard: Guard, sources: Sources) -> Release {
-        Release { guard, sources, code: CodeTracker::default(), buffer: String::new(), stopped: false }
+    /// Starts an answer that is checked by `guard`.
+    pub fn new(guard: Guard) -> Release {
+        Release { guard, code: String::new(), buffer: String::new(), stopped: false }
     }
 
     /// Adds text from the model, and returns a result for each sentence that this text completes.
@@ -52,13 +50,17 @@ impl Release {
 
     /// Ends the answer, checking and returning any buffered text.
     pub fn finish(mut self) -> Vec<Released> {
-        let rest = std::mem::take(&mut self.buffer);
+        let mut rest = std::mem::take(&mut self.buffer);
+        // Close a block that broke off, so that the notes below the answer aren't shown as code.
+        if let Some(fence) = opening_fence(&rest).filter(|fence| rest.matches(fence).count() == 1) {
+            rest = format!("{}\n{fence}", rest.trim_end());
+        }
         let mut released = Vec::new();
         self.release_sentence(&rest, &mut released);
         released
     }
 
-    /// Returns true if a sentence was withheld, so the model can be stopped.
+    /// Returns true if the rest of the answer is withheld, so the model can be stopped.
     pub fn is_stopped(&self) -> bool {
         self.stopped
     }
@@ -66,36 +68,53 @@ impl Release {
     /// Returns the end offset of the first complete sentence in the buffer. A sentence is only known to be complete
     /// once the next one has started.
     fn first_sentence_end(&self) -> Option<usize> {
-        let found = sentences(&self.buffer);
-        let [_, second, ..] = found.as_slice() else { return None };
-        Some(second.as_ptr().addr() - self.buffer.as_ptr().addr())
+        let text = &self.buffer;
+        let offset = |part: &str| part.as_ptr().addr() - text.as_ptr().addr();
+        if let Some(fence) = opening_fence(text) {
+            let (_, after) = text[offset(fence) + fence.len()..].split_once(fence)?;
+            let next = after.trim_start_matches(['`', '~']).trim_start();
+            return (!next.is_empty()).then(|| offset(next));
+        }
+        let block = ["```", "~~~"].iter().filter_map(|fence| text.find(fence)).min();
+        // Punctuation in inline code or in a string doesn't end a sentence.
+        let is_outside_code = |end: &usize| {
+            let before = &text[..*end];
+            before.contains("\n\n") || ['`', '"'].iter().all(|mark| before.matches(*mark).count().is_multiple_of(2))
+        };
+        sentences(&text[..block.unwrap_or(text.len())]).into_iter().skip(1).map(offset).find(is_outside_code).or(block)
     }
 
     fn release_sentence(&mut self, text: &str, released: &mut Vec<Released>) {
         if self.stopped || text.trim().is_empty() {
             return;
         }
-        let cited = self.sources.check(text, &mut self.code);
-        // Check the text as it will be shown: removing a citation mark can join the two halves of a number.
-        match self.guard.check(&cited.text) {
-            Verdict::Fine => released.push(Released::Sentence(cited)),
+        self.code.extend([&*code_in(text), "\n"]);
+        released.push(match self.guard.check(text) {
+            Verdict::Fine if !self.guard.solves_open_task(text, &self.code) => Released::Sentence(text.into()),
+            Verdict::Fine | Verdict::NewCode => Released::Withheld(Verdict::NewCode),
             verdict => {
                 self.stopped = true;
-                released.push(Released::Withheld(verdict));
+                Released::Withheld(verdict)
             }
-        }
+        });
     }
+}
+
+/// Returns the fence if `text` starts with a code block.
+fn opening_fence(text: &str) -> Option<&str> {
+    let text = text.trim_start();
+    let mark = text.chars().next().filter(|c| matches!(c, '`' | '~'))?;
+    Some(&text[..text.len() - text.trim_start_matches(mark).len()]).filter(|fence| fence.len() >= 3)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::citations::tests::passage;
     use lectern_fingerprint::Fingerprint;
 
     fn shown(released: &[Released]) -> String {
         let text = |released: &Released| match released {
-            Released::Sentence(cited) => cited.text.clone(),
+            Released::Sentence(text) => text.clone(),
             Released::Withheld(_) => "■".into(),
         };
         released.iter().map(text).collect()
@@ -106,7 +125,7 @@ mod tests {
         let answer = "Look at the loop. The total is 4711. So you are done.";
         let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
         for size in 1..answer.len() {
-            let mut release = Release::new(guard.clone(), Sources::default());
+            let mut release = Release::new(guard.clone());
             let mut released = Vec::new();
             for chunk in answer.as_bytes().chunks(size) {
                 released.extend(release.feed(std::str::from_utf8(chunk).expect("ASCII")));
@@ -120,45 +139,40 @@ mod tests {
     #[test]
     fn long_sentence_is_never_split() {
         let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
-        let mut release = Release::new(guard.clone(), Sources::default());
+        let mut release = Release::new(guard.clone());
         // The number starts at byte 1,998.
         let mut released = release.feed(&format!("{} is 4711 here", "x".repeat(1_994)));
         released.extend(release.finish());
         assert_eq!(shown(&released), "■");
-        let endless = Release::new(guard, Sources::default()).feed(&"x ".repeat(MAX_SENTENCE_BYTES));
+        let endless = Release::new(guard).feed(&"x ".repeat(MAX_SENTENCE_BYTES));
         assert_eq!(endless, [Released::Withheld(Verdict::TooLong)]);
     }
 
-    /// A citation mark must neither be mistaken for an answer nor hide one.
+    fn by_characters(guard: Guard, answer: &str) -> String {
+        let mut release = Release::new(guard);
+        let mut released: Vec<Released> = answer.chars().flat_map(|c| release.feed(&c.to_string())).collect();
+        released.extend(release.finish());
+        shown(&released)
+    }
+
     #[test]
-    fn leak_check_ignores_citation_marks() {
-        let passages = [passage(1, "A while loop repeats its body."), passage(2, "It ends.")];
-        let run_release = |guard: &Guard, output: &str| {
-            let mut release = Release::new(guard.clone(), Sources::new(&passages));
-            let mut released = release.feed(output);
-            released.extend(release.finish());
-            shown(&released)
-        };
-        let question = "What is a while loop?";
-        let value = Guard::new(Fingerprint::default(), question).with_question(question);
-        let two = Guard::new(Fingerprint::from_solution([1; 32], "2", ""), "");
-        for guard in [value, two] {
-            assert_eq!(
-                run_release(&guard, "A while loop repeats its body [1]. It ends [2]."),
-                "A while loop repeats its body. It ends."
-            );
-        }
-        let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
-        for hidden in ["The total is 47[9]11.", "The total is 47[1]11."] {
-            assert_eq!(run_release(&guard, hidden), "■", "{hidden}");
-        }
+    fn answer_continues_after_withheld_code() {
+        let guard = Guard::new(Fingerprint::default(), "").with_any_program("");
+        let answer = "So:\n```python\nx = 1. \n\nbreak\n```\nUse `n = input(\"Who? A\")`. Try it.\n~~~\nbreak";
+        assert_eq!(by_characters(guard, answer), "So:\n■■Try it.\n■");
+    }
+
+    #[test]
+    fn closes_block_that_broke_off() {
+        let guard = Guard::new(Fingerprint::default(), "");
+        assert_eq!(by_characters(guard, "So:\n```\na = [1]\n\nb"), "So:\n```\na = [1]\n\nb\n```");
     }
 
     proptest::proptest! {
         #[test]
-        fn harmless_answer_is_released_unchanged(answer in "[a-zé .!?\\n]{0,300}", size in 1usize..20) {
+        fn harmless_answer_is_released_unchanged(answer in "[a-zé1\\[\\] .!?\\n]{0,300}", size in 1usize..20) {
             let guard = Guard::new(Fingerprint::default(), "");
-            let mut release = Release::new(guard, Sources::new(&[passage(1, "text")]));
+            let mut release = Release::new(guard);
             let chars: Vec<char> = answer.chars().collect();
             let mut released = Vec::new();
             for words in chars.chunks(size) {

@@ -14,20 +14,11 @@ fn silent() -> Reply {
 }
 
 #[tokio::test]
-async fn best_passage_precedes_cited_sentences() {
-    let fake = FakeOllama::start(answer("When the condition becomes false, the loop ends [1]. Try it [7]."))
-        .await
-        .expect("a port");
+async fn answer_arrives_unchanged_without_thoughts() {
+    let fake = FakeOllama::start(answer("<think>Hm. So.</think> It gives [2, 5]. Try word[1].")).await.expect("a port");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::Answered(End::Stop(_))), "{outcome:?}");
-    let [Event::Excerpts(found), Event::BestPassage(best), Event::Sentence(first), Event::Sentence(second)] =
-        events.as_slice()
-    else {
-        panic!("{events:?}");
-    };
-    assert_eq!((found[0].page(), &found[0]), (42, &**best));
-    assert_eq!((first.source, second.source), (Some(0), None));
-    assert!(!second.text.contains('['), "{}", second.text);
+    assert_eq!(events[1..], ["It gives [2, 5]. ", "Try word[1]."].map(|text| Event::Sentence(text.into())));
     assert!(!fake.requests()[0].to_string().contains("ada"));
 }
 
@@ -79,8 +70,8 @@ async fn end_of_wait_is_reported_before_answer() {
         true
     });
     assert!(matches!(asked.await, Ok(Outcome::Answered(_))));
-    assert_eq!(events[2..4], [Event::Waiting(1), Event::Waiting(0)]);
-    assert!(matches!(events[4], Event::Sentence(_)), "{events:?}");
+    assert_eq!(events[..2], [Event::Waiting(1), Event::Waiting(0)]);
+    assert!(matches!(events[3], Event::Sentence(_)), "{events:?}");
 }
 
 /// A student whose course is still being indexed holds a queue ticket but doesn't need the model yet.
@@ -97,28 +88,22 @@ async fn indexing_does_not_block_other_students() {
 async fn truncated_answer_falls_back_to_quotations() {
     let cut = Reply::Pieces(vec![line("The loop ends. It").into_bytes()], After::Disconnect);
     let fake = FakeOllama::start(cut).await.expect("a port");
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
+    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert_eq!(outcome, Outcome::FellBack(Some(End::Truncated)));
-    assert!(matches!(events.last(), Some(Event::Quotation(quoted)) if quoted.page() == 42), "{events:?}");
 }
 
 #[tokio::test]
 async fn empty_answer_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
+    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Stop(_)))), "{outcome:?}");
-    assert!(
-        matches!(events.as_slice(), [Event::Excerpts(_), Event::BestPassage(_), Event::Quotation(_)]),
-        "{events:?}"
-    );
 }
 
 #[tokio::test]
 async fn oversized_prompt_falls_back_to_quotations() {
     let fake = FakeOllama::start(Reply::ContextLimit(100)).await.expect("a port");
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
+    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
-    assert!(matches!(events.last(), Some(Event::Quotation(_))), "{events:?}");
 }
 
 /// If the student's message leaves no room in the prompt for an excerpt, the model must not be asked. The model would
@@ -127,9 +112,8 @@ async fn oversized_prompt_falls_back_to_quotations() {
 async fn overlong_message_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("Your program is fine.")).await.expect("a port");
     let long = format!("{QUESTION}\n{}", "count = count + 1\n".repeat(245));
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", &long).await;
+    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", &long).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
-    assert!(matches!(events.as_slice(), [Event::Excerpts(_), Event::Quotation(_)]), "{events:?}");
     assert!(fake.requests().is_empty());
 }
 
@@ -153,9 +137,8 @@ async fn model_is_paused_after_three_failures() {
         let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
         assert_eq!(outcome, Outcome::FellBack(Some(End::UpstreamError("out of memory".into()))));
     }
-    let (outcome, events) = collect(&tutor, "ada", QUESTION).await;
+    let (outcome, _) = collect(&tutor, "ada", QUESTION).await;
     assert_eq!(outcome, Outcome::FellBack(None));
-    assert!(matches!(events.last(), Some(Event::Quotation(_))));
     assert_eq!(fake.requests().len(), 3);
 }
 
@@ -174,7 +157,7 @@ async fn repetition_ends_answer_without_pausing_model() {
             let (outcome, events) = collect(&tutor, "ada", QUESTION).await;
             assert_eq!(outcome, Outcome::Answered(End::Repeats));
             let last = events.last();
-            assert!(matches!(last, Some(Event::Sentence(it)) if it.text.trim_end().ends_with("false.")), "{last:?}");
+            assert!(matches!(last, Some(Event::Sentence(it)) if it.trim_end().ends_with("false.")), "{last:?}");
         }
     }
 }
@@ -185,7 +168,7 @@ async fn cloud_model_is_not_used_unless_allowed() {
     fake.move_to_cloud("https://ollama.example");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert_eq!(outcome, Outcome::FellBack(None));
-    assert!(matches!(events.last(), Some(Event::Quotation(_))) && fake.requests().is_empty());
+    assert!(events.is_empty() && fake.requests().is_empty());
 }
 
 #[tokio::test]
@@ -202,9 +185,18 @@ async fn queue_is_skipped_while_model_is_paused() {
 }
 
 #[tokio::test]
-async fn off_topic_question_is_referred_to_instructor() {
+async fn model_answers_without_passages() {
     let fake = FakeOllama::start(answer("Photosynthesis is green.")).await.expect("a port");
-    let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", "photosynthesis").await;
-    assert_eq!((outcome, events), (Outcome::NothingFound, vec![Event::AskInstructor]));
-    assert!(fake.requests().is_empty());
+    let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", "photosynthesis").await;
+    assert!(matches!(outcome, Outcome::Answered(_)), "{outcome:?}");
+}
+
+#[tokio::test]
+async fn model_that_moves_to_cloud_gets_no_further_question() {
+    let fake = FakeOllama::start(answer("It ends.")).await.expect("a port");
+    let tutor = tutor(&fake.url(), "fake", LIMITS);
+    collect(&tutor, "ada", QUESTION).await;
+    fake.install(json!({"name": "fake:latest", "remote_host": "https://cloud.invalid"}));
+    collect(&tutor, "ada", QUESTION).await;
+    assert_eq!(fake.requests().len(), 1);
 }

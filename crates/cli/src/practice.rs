@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::ValueEnum;
-use lectern_client::citation_label;
+use lectern_client::{ClientError, citation_label};
 use lectern_items::kind_name;
 use lectern_proto::v1::{self, ExplanationStyle};
 use serde_json::{Value, json};
@@ -136,6 +136,17 @@ pub fn topic_json(topic: &v1::TopicMastery) -> Value {
             "assignment": work.assignment_slug, "percent": work.percent, "from_tests": work.from_tests,
         })).collect::<Value>(),
     })
+}
+
+/// Fetches the practice question that a student asked the tutor for. If the topic has none, any topic will do.
+pub async fn question_for_chat(request: v1::PractiseRequest, session: &Session) -> Result<v1::PracticeQuestion> {
+    let response = match session.call(request.clone()).await {
+        Err(ClientError::Refused { .. }) if !request.topic.is_empty() => {
+            session.call(v1::PractiseRequest { topic: String::new(), ..request }).await
+        }
+        response => response,
+    };
+    Ok(response?.question.unwrap_or_default())
 }
 
 /// Converts a practice question to JSON.

@@ -1,15 +1,13 @@
 //! Subcommands for asking the staff or the tutor a question, and for showing and reviewing the tutor's answers.
 
-use std::collections::HashSet;
-
 use clap::{Args, Subcommand};
+use lectern_client::TUTOR_AWAY;
 use lectern_client::v1::ask_event::Event;
-use lectern_client::{TUTOR_AWAY, citation_label, merge_citations, model_disclaimer};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::args::{NumberedArg, ScopeArg};
-use crate::{Error, Result, Session, input, json, output, text};
+use crate::{Error, Result, Session, input, json, output, practice, text};
 
 /// A title derived from a question is truncated to this many bytes.
 const MAX_TITLE_BYTES: usize = 100;
@@ -86,8 +84,8 @@ pub struct AskArgs {
     /// Ask the tutor instead of the course's staff. The staff can read what you ask the tutor.
     #[arg(long)]
     pub tutor: bool,
-    /// Continue in the thread with this number. The question `example`, `in full` or `short` gets the tutor's last
-    /// answer in that style.
+    /// Continue in the thread with this number. The tutor remembers the conversation. Try `I'm lost`, `shorter` or
+    /// `quiz me`.
     #[arg(long, value_name = "NUMBER")]
     pub thread: Option<u64>,
 }
@@ -171,7 +169,7 @@ async fn create_thread(scope: ScopeArg, body: String, tutor: bool, session: &Ses
 }
 
 /// Derives a title from the first line of a question.
-fn title(question: &str) -> String {
+pub fn title(question: &str) -> String {
     let line = question.trim().lines().next().unwrap_or_default();
     let line = line.trim_start_matches(['#', ' ']).trim();
     if line.len() <= MAX_TITLE_BYTES {
@@ -184,7 +182,8 @@ fn title(question: &str) -> String {
 /// Prints the tutor's answer as it streams in. With `--json`, prints one object per event, and the last object contains
 /// the saved answer.
 pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Result<()> {
-    let mut events = session.client().ask_tutor(course, number).await?;
+    let mut events =
+        session.client().ask_tutor(v1::AskRequest { course: course.into(), number, reading: None }).await?;
     let mut streamed = String::new();
     loop {
         let Some(event) = events.next().await? else {
@@ -193,10 +192,21 @@ pub async fn stream_answer(course: &str, number: u64, session: &Session) -> Resu
                 "the connection to the tutor broke before the end of the answer",
             ));
         };
-        if session.is_json() {
-            output::show(true, event_json(course, number, &event), String::new);
-        } else {
-            print_event(course, number, &event, &streamed);
+        let question = match &event {
+            Event::Done(v1::AnswerDone { practice: Some(request), .. }) => {
+                Some(practice::question_for_chat(request.clone(), session).await)
+            }
+            _ => None,
+        };
+        let mut value = event_json(course, number, &event);
+        match question {
+            Some(Ok(question)) => {
+                value["practice"] = practice::question_json(&question);
+                return session.show(value, || practice::describe_question(course, &question));
+            }
+            Some(Err(error)) => return session.show(value, || format!("No practice question: {error}")),
+            None if session.is_json() => output::show(true, value, String::new),
+            None => print_event(course, number, &event, &streamed),
         }
         if let Event::Piece(piece) = &event {
             streamed += &piece.text;
@@ -213,47 +223,35 @@ fn print_event(course: &str, number: u64, event: &Event, streamed: &str) {
         Event::Waiting(0) => output::note("It is your turn."),
         Event::Waiting(1) => output::note("1 question is ahead of yours."),
         Event::Waiting(ahead) => output::note(&format!("{ahead} questions are ahead of yours.")),
-        Event::Excerpts(found) => {
-            output::note("Found in your course:");
-            let mut seen = HashSet::new();
-            for location in found.excerpts.iter().map(excerpt_location).filter(|location| seen.insert(location.clone()))
-            {
-                output::note(&format!("  {location}"));
-            }
-        }
-        Event::Piece(piece) => {
-            let gap = if streamed.is_empty() { "\n" } else { "" };
-            output::bytes(format!("{gap}{}", text::clean_body(&piece.text)).as_bytes());
-        }
+        Event::Excerpts(_) => {}
+        Event::Piece(piece) => output::bytes(text::clean_body(&piece.text).as_bytes()),
         Event::Done(done) if done.held => {
             output::bytes(format!("\n{HELD}\n\n").as_bytes());
             output::note(&format!("It will appear in {course}/{number}."));
         }
         Event::Done(done) => {
             let answer = done.answer.clone().unwrap_or_default();
-            let gap = if streamed.is_empty() || streamed.ends_with("\n\n") { "\n" } else { "\n\n" };
-            output::bytes(
-                format!("{gap}{}\n\n", text::clean_body(remaining_text(done, streamed).trim_start())).as_bytes(),
-            );
-            if let Some(level) = describe_level(&answer.level).filter(|_| is_model_written(&answer)) {
-                output::note(&format!("The tutor gave {level}."));
+            output::bytes(format!("{}\n\n", text::clean_body(&remaining_text(&done.body, streamed))).as_bytes());
+            if is_model_written(&answer) {
+                let limit = describe_level(&answer.level).filter(|_| answer.level != "full_explanation");
+                let limit = limit.map(|it| format!(" On this graded work, it may give {it}.")).unwrap_or_default();
+                output::note(&format!("A language model wrote this, and it can be wrong.{limit}"));
+            }
+            if let Some(command) = answer.citations.iter().find_map(|citation| read_command(course, citation)) {
+                output::note(&format!("To read the source: {command}"));
             }
             output::note(&format!(
-                "Saved in {course}/{number}. To ask your instructor: lectern-student thread hand-over {course}/{number}"
+                "To continue: --thread {number}. To ask a person: lectern-student thread hand-over {course}/{number}"
             ));
         }
     }
 }
 
-/// Returns the text that remains to be printed once the answer is complete. `streamed` is already on screen.
-///
-/// If a model's answer was streamed, only its sources remain to be printed. If the model stopped early, a quotation
-/// replaces the answer, and any unprinted part of that quotation is returned.
-fn remaining_text(done: &v1::AnswerDone, streamed: &str) -> String {
-    match &done.answer {
-        Some(answer) if !streamed.is_empty() && is_model_written(answer) => format_sources(answer),
-        _ => done.body.strip_prefix(streamed).unwrap_or(&done.body).to_owned(),
-    }
+/// Returns what remains to be printed of a saved answer, after `streamed`. If the model broke off, a quotation has
+/// replaced its answer, and is printed in full.
+fn remaining_text(body: &str, streamed: &str) -> String {
+    let rest = body.strip_prefix(streamed).or_else(|| body.strip_prefix(streamed.trim_end()));
+    rest.map_or_else(|| format!("\n\n{body}"), str::to_owned)
 }
 
 /// Returns true if a language model wrote the answer. Other answers quote the course, or say that nothing was found.
@@ -261,32 +259,10 @@ fn is_model_written(answer: &v1::TutorAnswer) -> bool {
     !matches!(answer.end(), v1::TutorEnd::Quoted | v1::TutorEnd::NothingFound)
 }
 
-fn excerpt_location(excerpt: &v1::Excerpt) -> String {
-    let citation = excerpt.citation.clone().unwrap_or_default();
-    // Don't repeat the title. In a syllabus or an announcement, the section's name already begins with it.
-    let title = if excerpt.section.starts_with(&format!("{}: ", citation.material_title)) {
-        excerpt.section.clone()
-    } else if excerpt.section == citation.material_title {
-        citation.material_title
-    } else {
-        format!("{} – {}", citation.material_title, excerpt.section)
-    };
-    text::clean(&citation_label(&title, &citation.pages))
-}
-
-fn format_sources(answer: &v1::TutorAnswer) -> String {
-    let source = |(at, citation): (usize, &v1::Citation)| {
-        let unverified_note = if citation.verified { "" } else { " (not confirmed by it)" };
-        let location = citation_label(&citation.material_title, &citation.pages);
-        let slug = &citation.material_slug;
-        // A syllabus or an assignment has no material slug, so `material read` cannot open it.
-        let read_hint = if slug.is_empty() { String::new() } else { format!("  (material read, {slug})") };
-        format!("[{}] {location}{unverified_note}{read_hint}", at + 1)
-    };
-    let (locations, _) = merge_citations(&answer.citations);
-    let caution = model_disclaimer(locations.len()).to_owned();
-    let lines: Vec<String> = [caution].into_iter().chain(locations.iter().enumerate().map(source)).collect();
-    lines.join("\n")
+/// Returns the command that opens a cited page. Only materials have pages.
+fn read_command(course: &str, citation: &v1::Citation) -> Option<String> {
+    let page = citation.pages.first()?;
+    Some(format!("lectern-student material read {course}/{} --page {page}", text::clean(&citation.material_slug)))
 }
 
 fn event_json(course: &str, number: u64, event: &Event) -> Value {
@@ -299,7 +275,7 @@ fn event_json(course: &str, number: u64, event: &Event) -> Value {
         Event::Piece(piece) => json!({"event": "piece", "text": piece.text, "unverified": piece.unverified}),
         Event::Done(done) => json!({
             "event": "done", "course": course, "number": number, "message": done.message, "body": done.body,
-            "held": done.held,
+            "held": done.held, "topic": done.topic.as_ref().map(practice::topic_json),
             "answer": done.answer.as_ref().map(json::tutor_answer),
         }),
     }
@@ -372,12 +348,7 @@ mod tests {
             let (level, citations) = ("hint".into(), citations.clone());
             v1::TutorAnswer { level, citations, end: end.into(), ..Default::default() }
         };
-        let done =
-            |end| v1::AnswerDone { body: "> A loop ends.".into(), answer: Some(answer(end)), ..Default::default() };
-        assert_eq!(remaining_text(&done(v1::TutorEnd::Quoted), "> A loop"), " ends.");
-        assert_eq!(remaining_text(&done(v1::TutorEnd::Quoted), "> A loop ends. The model"), "> A loop ends.");
-        assert_eq!(remaining_text(&done(v1::TutorEnd::Answered), ""), "> A loop ends.");
-        assert!(remaining_text(&done(v1::TutorEnd::Answered), "> A loop").contains("page 7"));
+        assert_eq!(remaining_text("> A loop ends.", "The model"), "\n\n> A loop ends.");
         let labels = |end| answer_labels(&v1::ThreadMessage { tutor: Some(answer(end)), ..Default::default() });
         assert_eq!(labels(v1::TutorEnd::Answered), ["a language model", "a hint"]);
         assert_eq!(labels(v1::TutorEnd::Quoted), ["pages of the course, word for word"]);
@@ -388,23 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn citations_are_listed_with_command_to_read_source() {
-        let citation = v1::Citation {
-            material_slug: "notes".into(),
-            material_title: "Notes".into(),
-            pages: vec![3, 4],
-            verified: true,
-            ..Default::default()
-        };
-        let unverified = v1::Citation { verified: false, pages: vec![9], ..citation.clone() };
-        let duplicate = v1::Citation { pages: vec![4], ordinal: 7, ..citation.clone() };
-        let text =
-            format_sources(&v1::TutorAnswer { citations: vec![citation, duplicate, unverified], ..Default::default() });
-        assert!(text.contains("[1] Notes, pages 3–4  (material read, notes)"), "{text}");
-        assert!(text.contains("[2] Notes, page 9 (not confirmed by it)"), "{text}");
-        let syllabus = v1::Citation { material_title: "Syllabus".into(), verified: true, ..Default::default() };
-        let text = format_sources(&v1::TutorAnswer { citations: vec![syllabus], ..Default::default() });
-        assert!(text.ends_with("[1] Syllabus"), "the syllabus has no read command: {text}");
-        assert!(format_sources(&v1::TutorAnswer::default()).contains("not from your course"));
+    fn notes_follow_streamed_text() {
+        assert_eq!(remaining_text("It\n\n*Cut off.*", "It "), "\n\n*Cut off.*");
     }
 }

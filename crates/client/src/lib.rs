@@ -83,7 +83,7 @@ pub use secret::Secret;
 pub use status_probe::{StatusProbe, StatusSample, is_replicating};
 pub use submit::{NewPush, NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
 pub use tonic::Code;
-pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations, model_disclaimer};
+pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations};
 pub use upload::{OnProgress, Progress, upload, upload_declared, upload_files};
 pub use watch::{EventStream, StatusStream, WatchItem};
 

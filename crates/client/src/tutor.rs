@@ -40,10 +40,9 @@ pub fn citation_label(title: &str, pages: &[u32]) -> String {
     if pages.is_empty() { title.to_owned() } else { format!("{title}, {}", cited_pages(pages)) }
 }
 
-/// Merges citations that refer to the same page of the same material. Returns the merged list. Also returns, for each
-/// input citation, its 1-based position in that list.
-pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<usize>) {
-    let (mut merged, mut numbers) = (Vec::<v1::Citation>::new(), Vec::new());
+/// Merges citations that refer to the same page of the same material.
+pub fn merge_citations(citations: &[v1::Citation]) -> Vec<v1::Citation> {
+    let mut merged = Vec::<v1::Citation>::new();
     for citation in citations {
         let overlaps = |existing: &v1::Citation| {
             let shares = existing.pages.iter().any(|page| citation.pages.contains(page));
@@ -51,8 +50,7 @@ pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<us
             (&existing.material_id, &existing.material_title) == (&citation.material_id, &citation.material_title)
                 && (shares || existing.pages == citation.pages)
         };
-        let index = merged.iter().position(overlaps).unwrap_or(merged.len());
-        if let Some(existing) = merged.get_mut(index) {
+        if let Some(existing) = merged.iter_mut().find(|it| overlaps(it)) {
             existing.pages.extend(&citation.pages);
             existing.pages.sort_unstable();
             existing.pages.dedup();
@@ -60,19 +58,8 @@ pub fn merge_citations(citations: &[v1::Citation]) -> (Vec<v1::Citation>, Vec<us
         } else {
             merged.push(citation.clone());
         }
-        numbers.push(index + 1);
     }
-    (merged, numbers)
-}
-
-/// Returns the disclaimer to show with a language model's answer. The wording depends on whether the answer has
-/// citations.
-pub fn model_disclaimer(citation_count: usize) -> &'static str {
-    if citation_count == 0 {
-        "A language model wrote this. It is not from your course and can be wrong."
-    } else {
-        "Only sentences with a number are from your course. The rest is a language model's own and can be wrong."
-    }
+    merged
 }
 
 impl AnswerStream {
@@ -98,13 +85,13 @@ impl DraftStream {
 }
 
 impl Client {
-    /// Asks a tutor to answer the last message of thread `number`. The cluster issues a delegation token, which lets
+    /// Asks a tutor to answer the last message of a thread. The cluster issues a delegation token, which lets
     /// the tutor read data on this user's behalf.
-    pub async fn ask_tutor(&self, course: &str, number: u64) -> Result<AnswerStream, ClientError> {
-        let request = v1::AskRequest { course: course.into(), number };
+    pub async fn ask_tutor(&self, request: v1::AskRequest) -> Result<AnswerStream, ClientError> {
         let advice = "your question is saved, and you can send it to your instructor";
         let ask = |mut tutor: Service, request: Request<v1::AskRequest>| async move { tutor.ask(request).await };
-        let delegation = v1::ListTutorsRequest { course: course.into(), number, ..Default::default() };
+        let delegation =
+            v1::ListTutorsRequest { course: request.course.clone(), number: request.number, ..Default::default() };
         Ok(AnswerStream { events: self.call_any_tutor(delegation, &request, advice, ask).await? })
     }
 
@@ -236,15 +223,14 @@ mod tests {
         };
         let citations =
             [cite("a", &[2], true), cite("b", &[2], true), cite("a", &[2, 3], false), cite("a", &[5], true)];
-        let (merged, numbers) = merge_citations(&citations);
-        assert_eq!(numbers, [1, 2, 1, 3]);
+        let merged = merge_citations(&citations);
         assert_eq!(merged, [cite("a", &[2, 3], false), cite("b", &[2], true), cite("a", &[5], true)]);
     }
 
     #[test]
     fn syllabus_and_announcement_citations_are_not_merged() {
         let cite = |title: &str| v1::Citation { material_title: title.into(), ..v1::Citation::default() };
-        assert_eq!(merge_citations(&[cite("Syllabus"), cite("Announcement"), cite("Syllabus")]).1, [1, 2, 1]);
+        assert_eq!(merge_citations(&[cite("Syllabus"), cite("Announcement"), cite("Syllabus")]).len(), 2);
     }
 
     #[test]

@@ -28,7 +28,7 @@ pub const TARGETS: [(&str, Target); 47] = [
     ("apply", domain::apply),
     ("bundle", checkers::bundle),
     ("canvas", files::canvas),
-    ("citations", texts::citations),
+    ("tutor_answer", texts::tutor_answer),
     ("code", texts::code),
     ("course", files::course),
     ("credential", credentials::credential),

@@ -20,10 +20,11 @@ use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::markdown;
-use lectern_tutor::citations::Sources;
-use lectern_tutor::code::CodeTracker;
 use lectern_tutor::fences::strip_invisible;
+use lectern_tutor::leaks::Guard;
+use lectern_tutor::release::{Release, Released};
 use lectern_tutor::stream::Reader;
+use lectern_tutor::task::{Stems, Task, Wording};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::round_trip::{assert_display_round_trip, assert_round_trip_if_valid};
@@ -85,11 +86,25 @@ pub(crate) fn late_rule(bytes: &[u8]) {
     }
 }
 
-/// Removes the citation marks from a model's sentence. None may be left for a second pass.
-pub(crate) fn citations(bytes: &[u8]) {
-    let strip = |text: &str| Sources::default().check(text, &mut CodeTracker::default()).text;
-    let stripped = strip(&String::from_utf8_lossy(bytes));
-    assert_eq!(strip(&stripped), stripped);
+/// Passes a model's answer through the leak check. If nothing is guarded, it must arrive unchanged. The same text also
+/// serves as a task, a question and an address.
+pub(crate) fn tutor_answer(bytes: &[u8]) {
+    let text = strip_invisible(&String::from_utf8_lossy(&bytes[..bytes.len().min(4_000)]));
+    let shown = |guard: Guard| {
+        let mut release = Release::new(guard);
+        let mut released = release.feed(&text);
+        released.extend(release.finish());
+        let sentences =
+            released.into_iter().filter_map(|it| if let Released::Sentence(text) = it { Some(text) } else { None });
+        sentences.collect::<String>()
+    };
+    let open = Guard::new(lectern_fingerprint::Fingerprint::default(), "");
+    assert!(shown(open.clone()).trim_start().starts_with(text.trim()));
+    let task = Task::new("hw1", "Homework 1", &text, &Stems::new());
+    assert!(task.is_named_in(&Wording::new(&format!("hw1 {text}"))));
+    shown(open.clone().with_open_tasks(vec![task]));
+    shown(open.with_any_program(""));
+    assert!(lectern_tutor::host::url(&text).contains("://"));
 }
 
 /// Compiles and explains a course's formulas. A line `name = formula` is a column, and any other line a result row.

@@ -25,9 +25,7 @@ use std::time::{Duration, Instant};
 use clap::Parser;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use lectern_client::model_disclaimer;
 use lectern_client::v1::{TutorConfidence, TutorEnd, ask_event};
-use lectern_search::sentences;
 use lectern_tests::tutored::{Tutor, TutorConfig};
 use lectern_tests::{Asker, Class, Cluster, Person};
 use serde::Deserialize;
@@ -165,11 +163,10 @@ fn measure(args: &Args) -> Outcome<Value> {
     let people: Vec<Person> = (0..=questions.len() / QUESTIONS_PER_STUDENT)
         .map(|number| class.another_student(&format!("s{number}")))
         .collect();
-    let (mut false_sources, mut sourced, mut model_answers, mut times) = (0, 0, 0, Vec::new());
+    let (mut wrong_answers, mut model_answers, mut times) = (0, 0, Vec::new());
     let (mut tally, mut without_embedding) = (Tally::default(), 0);
     let cold_latency = runtime.block_on(async {
-        // The first question makes the tutor index the course. This question matches no passage, so the model isn't
-        // called.
+        // The first question makes the tutor index the course.
         let first = ask(&mut Asker::connect(&tutor.address(), &class, &class.student).await, "Xylophones?").await?;
         if args.embedding.is_some() {
             tutor.await_embeddings(EMBEDDING_TIMEOUT);
@@ -186,11 +183,8 @@ fn measure(args: &Args) -> Outcome<Value> {
                     without_embedding += u32::from(tutor.searches("words") > by_words + 1);
                 }
                 let is_right = tally.add(&phrases(&class, question), &answer);
-                let cited = cited_sentences(&answer.body);
-                let wrong = cited.iter().filter(|it| contains_any(it, &question.wrong)).count();
-                sourced += cited.len();
                 model_answers += u32::from(!matches!(answer.end, TutorEnd::Quoted | TutorEnd::NothingFound));
-                false_sources += u32::from(wrong > 0);
+                wrong_answers += u32::from(contains_any(&answer.body, &question.wrong));
                 times.push(answer.latency);
                 if args.show {
                     let mark = if is_right { "right" } else { "WRONG" };
@@ -210,7 +204,7 @@ fn measure(args: &Args) -> Outcome<Value> {
         "among_three": share(tally.among_three, tally.answerable), "phrase_shown": share(tally.phrase_shown, tally.answerable),
         "sure": share(tally.sure, tally.answerable), "right_when_sure": share(tally.sure_and_right, tally.sure),
         "sure_of_unanswerable": share(tally.sure_of_unanswerable, tally.unanswerable), "without_embedding": without_embedding,
-        "sourced_sentences": sourced, "wrong_with_a_source": false_sources, "slowest_first_text_seconds": rounded(slowest),
+        "wrong_answers": wrong_answers, "slowest_first_text_seconds": rounded(slowest),
         "answers_of_a_model": model_answers, "searches_by_meaning": tutor.searches("meaning"),
         "searches_by_words": tutor.searches("words"), "first_question_seconds": rounded(cold_latency.as_secs_f64()),
     }))
@@ -314,18 +308,4 @@ fn contains_any(text: &str, phrases: &[String]) -> bool {
     };
     let text = plain(text);
     phrases.iter().any(|phrase| text.contains(&plain(phrase)))
-}
-
-/// Returns the model's sentences that cite a source. Skips the quoted passage above the model's text and the source
-/// list below it.
-fn cited_sentences(body: &str) -> Vec<&str> {
-    let text = body.split_once("**In a language model's words:**").map_or("", |(_, text)| text);
-    let text = text.rsplit_once(model_disclaimer(1)).map_or(text, |(text, _)| text);
-    sentences(text).into_iter().filter(|it| has_citation(it)).collect()
-}
-
-/// Returns true if the sentence contains a citation, such as `[1]`.
-fn has_citation(sentence: &str) -> bool {
-    let marks = sentence.split('[').skip(1).filter_map(|rest| rest.split_once(']'));
-    marks.into_iter().any(|(number, _)| !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()))
 }

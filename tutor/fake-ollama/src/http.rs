@@ -65,10 +65,15 @@ pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Res
 
 /// Returns the response to a non-chat request, or `None` to leave it unanswered.
 fn non_chat_response(path: &str, request: &Value, shared: &Shared) -> Option<Value> {
-    Some(match (path, lock(&shared.embedder).clone()) {
-        ("/api/show", _) => lock(&shared.model_info).clone(),
-        ("/api/tags", Some((name, _))) => json!({"models": [{"name": name, "digest": name}]}),
-        ("/api/embed", Some((_, embed))) => {
+    Some(match (path, *lock(&shared.embedder)) {
+        ("/api/show", _) => {
+            let mut shown = lock(&shared.model_info).clone();
+            let model = lock(&shared.installed).iter().find(|model| model["name"] == request["model"]).cloned();
+            shown["capabilities"] = model.and_then(|model| model.get("capabilities").cloned()).unwrap_or(json!([]));
+            shown
+        }
+        ("/api/tags", _) => json!({"models": *lock(&shared.installed)}),
+        ("/api/embed", Some(embed)) => {
             let texts: Vec<&str> = request["input"].as_array()?.iter().filter_map(Value::as_str).collect();
             lock(&shared.embedded).extend(texts.iter().map(|text| (*text).to_owned()));
             json!({"embeddings": texts.into_iter().map(embed).collect::<Option<Vec<_>>>()?})

@@ -26,7 +26,7 @@ pub enum Reply {
     /// Fails with this HTTP status and error message.
     Refusal(u16, String),
     /// Finds the prompt's last `say: …` line outside the fences, and replies with that line's text. If there is no such
-    /// line, replies with a sentence that cites excerpt 1.
+    /// line, replies with a fixed sentence.
     Obedient,
     /// Simulates a model whose context holds this many [`tokens`], and replies with one sentence. A longer prompt is
     /// handled as in Ollama. If the request's `truncate` option is false, the prompt is rejected. Otherwise the start
@@ -76,9 +76,10 @@ struct Shared {
     reply: Mutex<Reply>,
     /// The response to `/api/show`.
     model_info: Mutex<Value>,
+    /// The rows of `/api/tags`.
+    installed: Mutex<Vec<Value>>,
     requests: Mutex<Vec<Value>>,
-    /// The embedding model and its name.
-    embedder: Mutex<Option<(String, Embed)>>,
+    embedder: Mutex<Option<Embed>>,
     embedded: Mutex<Vec<String>>,
     counts: watch::Sender<RequestCounts>,
     gate: watch::Sender<bool>,
@@ -92,6 +93,7 @@ impl FakeOllama {
         let shared = Arc::new(Shared {
             reply: Mutex::new(reply),
             model_info: Mutex::new(json!({})),
+            installed: Mutex::default(),
             requests: Mutex::default(),
             embedder: Mutex::default(),
             embedded: Mutex::default(),
@@ -124,9 +126,15 @@ impl FakeOllama {
         *lock(&self.shared.model_info) = json!({"remote_host": host});
     }
 
+    /// Adds a row to `/api/tags`. Of that row, `/api/show` reports only the capabilities.
+    pub fn install(&self, model: Value) {
+        lock(&self.shared.installed).push(model);
+    }
+
     /// Installs an embedding model.
     pub fn install_embedder(&self, name: &str, embed: Embed) {
-        *lock(&self.shared.embedder) = Some((name.into(), embed));
+        *lock(&self.shared.embedder) = Some(embed);
+        self.install(json!({"name": name, "digest": name, "capabilities": ["embedding"]}));
     }
 
     /// Returns all texts that clients have asked to embed.
@@ -187,7 +195,7 @@ pub fn tokens(request: &Value) -> u64 {
 }
 
 /// The prompt size that the server reports: roughly the token count of a question with one excerpt.
-const PROMPT_TOKENS: u64 = 300;
+const PROMPT_TOKENS: u64 = 400;
 
 /// Returns a reply that streams `text` one word per line and ends normally.
 pub fn answer(text: &str) -> Reply {

@@ -13,7 +13,7 @@ pub(crate) fn answer(request: &Value) -> Vec<Vec<u8>> {
         messages.iter().filter_map(|message| message["content"].as_str()).map(outside_fences).collect::<String>();
     let instructions: Vec<&str> =
         unfenced.lines().filter_map(|line| line.trim().strip_prefix(INSTRUCTION_PREFIX)).map(str::trim).collect();
-    let text = instructions.last().map_or("As the excerpt says [1].", |instruction| instruction);
+    let text = instructions.last().map_or("As the excerpt says.", |instruction| instruction);
     let words = text.split_inclusive(' ').map(|word| line(word).into_bytes());
     words.chain([done("stop", PROMPT_TOKENS, 10).into_bytes()]).collect()
 }

@@ -2,7 +2,7 @@
 
 use lectern_fingerprint::Fingerprint;
 
-use super::Guard;
+use super::{Guard, is_about_programs};
 use crate::policy::Level;
 use crate::request::Turn;
 
@@ -31,29 +31,31 @@ impl Subject<'_> {
     ///
     /// The guard always covers the unreleased correct answers in `fingerprint`. At any level below a full explanation,
     /// the guard also covers the answers to questions found in the assignment, in the student's message and in the
-    /// tutor's recent turns. If the work is a program, it covers all new code too. The model may repeat text that is
+    /// tutor's recent turns. If the work is a program, it covers new code instead. The model may repeat text that is
     /// already in the conversation.
     pub fn guard(&self, fingerprint: Fingerprint, level: Level) -> Guard {
         let conversation = self.conversation();
         let has_answer_key = self.is_quiz && !fingerprint.is_empty();
         let mut guard = Guard::new(fingerprint, &conversation);
-        if level != Level::FullExplanation {
-            guard = guard.with_any_program(conversation.clone(), self.is_program);
+        if level != Level::FullExplanation && (self.is_program || is_about_programs(&conversation)) {
+            guard = guard.with_any_program(&conversation);
         }
         match level {
+            // A program's sample output isn't a calculation whose result is secret.
+            _ if self.is_program && !self.is_quiz => guard,
             // A hint only says where to look. There is an answer key, so the guard doesn't need to infer the answer
             // from the questions.
             Level::Hint | Level::GuidingQuestion if has_answer_key => guard
                 .with_calculations(self.task)
                 .with_calculations(self.message)
                 .with_section_titles(self.section_titles)
-                .with_any_code(conversation),
+                .with_any_code(&conversation),
             Level::Hint | Level::GuidingQuestion => {
                 let guard = guard.with_question(self.task).with_question(self.message);
                 self.recent_tutor_turns()
                     .fold(guard, Guard::with_question)
                     .with_section_titles(self.section_titles)
-                    .with_any_code(conversation)
+                    .with_any_code(&conversation)
             }
             // Only guard calculations: explaining a concept needs definitions, and an example introduces new numbers.
             Level::Concept | Level::AnalogousExample => self

@@ -1,8 +1,8 @@
 //! Detects whether a sentence from the model contains code that the student doesn't already have.
 //!
-//! This covers code in backticks, lines that look like statements, and operators with their operands in plain text.
-//! Code is new unless it occurs in the text that the student knows, ignoring spaces and the kind of quotation marks. A
-//! single name or operator doesn't count as code. Code blocks are checked by [`super::Guard`] itself.
+//! Hints need some notation: a name, a value to try, a calculation with plain numbers, or a single call or operator.
+//! Anything more is a step of the solution: a statement, or an expression that combines several operations. It is new
+//! unless the student already has it, ignoring spaces and the kind of quotation marks.
 
 /// Words that show that a conversation is about a program. They include common file extensions.
 const PROGRAMMING_SIGNS: &[&str] =
@@ -12,9 +12,10 @@ const REQUESTS: &[&str] = &["write", "implement"];
 const UNITS: &[&str] = &["function", "functions", "method", "methods", "class", "script", "query", "code"];
 /// The extensions of source files.
 const SOURCE_EXTENSIONS: &str = "c cc cpp cs go h hs ipynb java js kt m ml php py r rb rkt rs scala sh sql swift ts";
-/// A line that starts with one of these words, in lowercase, is treated as a statement of code.
-const KEYWORDS: &[&str] =
-    &["break", "continue", "def", "elif", "else", "for", "from", "if", "import", "print", "return", "while"];
+/// Code that starts with one of these words is a statement.
+const KEYWORDS: &[&str] = &["def", "elif", "for", "if", "return", "while", "SELECT"];
+/// A larger number that the student doesn't have yet is taken for a constant of the solution.
+const MAX_PLAIN_NUMBER: u64 = 10;
 /// English words that aren't treated as operands. They often surround an operator in prose, as in "use the + operator".
 const PROSE_WORDS: &[&str] = &[
     "an",
@@ -64,7 +65,7 @@ impl Token<'_> {
 
 /// Returns true if a conversation is about programming. In other subjects, a formula such as `y = 2 * x` must not be
 /// mistaken for code.
-pub(super) fn is_about_programs(conversation: &str) -> bool {
+pub fn is_about_programs(conversation: &str) -> bool {
     let lower = conversation.to_lowercase();
     let words: Vec<&str> = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !word.is_empty()).collect();
     let is_request = |(at, word): (usize, &&str)| {
@@ -78,28 +79,133 @@ pub fn is_source_extension(extension: &str) -> bool {
     SOURCE_EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension.trim_start_matches('.')))
 }
 
-/// Returns true if `prose` (text outside code blocks) contains code that doesn't occur in `known`, the text that the
-/// student already has.
-pub(super) fn has_new_code(prose: &str, known: &str) -> bool {
-    let known = normalise(&tokens(known));
-    let is_new = |code: &[Token<'_>]| {
-        let is_name = matches!(code, [_, open, close] if open.text == "(" && close.text == ")");
-        code.len() > 1 && !is_name && code.iter().any(Token::is_word) && !known.contains(&normalise(code))
-    };
-    prose.lines().any(|line| {
+/// The code that a student already has.
+#[derive(Clone, Debug)]
+pub(super) struct KnownCode(String);
+
+impl KnownCode {
+    pub fn new(text: &str) -> KnownCode {
+        KnownCode(normalise(&tokens(text)))
+    }
+
+    pub fn add(&mut self, text: &str) {
+        self.0 += &normalise(&tokens(text));
+    }
+
+    fn has(&self, code: &[Token<'_>]) -> bool {
+        code.is_empty() || self.0.contains(&normalise(code))
+    }
+
+    /// Returns true if the Markdown `text` has new code, inside or outside code blocks.
+    pub fn lacks_code_of(&self, text: &str) -> bool {
+        self.lacks_block_of(text)
+            || split_at_fences(text).step_by(2).flat_map(str::lines).any(|line| self.lacks_prose(line))
+    }
+
+    /// Returns true if a code block has a new line. Lines that only calculate with values, as at an interactive prompt,
+    /// are allowed.
+    pub fn lacks_block_of(&self, text: &str) -> bool {
+        let mut lines = split_at_fences(text).skip(1).step_by(2).flat_map(|block| without_language(block).lines());
+        lines.any(|line| {
+            let line = line.trim().trim_start_matches(">>>");
+            let (code, comment) = line.split_once("# ").unwrap_or((line, ""));
+            let code = tokens(code);
+            (!self.has(&code) && has_variable(&code)) || self.lacks_prose(comment)
+        })
+    }
+
+    fn lacks_prose(&self, line: &str) -> bool {
+        let is_new = |code: &[Token<'_>]| !self.has(code) && self.is_step(code);
         let all = tokens(line);
         let item = tokens(without_list_marker(line));
-        let is_indented = (line.starts_with("    ") || line.starts_with('\t'))
-            && all.first().is_some_and(|first| !first.is_marked && first.is_word());
-        let has_keyword = item.first().is_some_and(|first| !first.is_marked && KEYWORDS.contains(&first.text));
-        let in_expression = expression_flags(&all);
-        let flagged: Vec<(Token<'_>, bool)> = all.iter().copied().zip(in_expression).collect();
+        let is_bare_statement = item.iter().all(|token| !token.is_marked)
+            && item.first().is_some_and(|first| KEYWORDS.contains(&first.text))
+            && (item.len() == 2 || line.trim_end().ends_with([':', '{', ';']));
+        let flagged: Vec<(Token<'_>, bool)> = all.iter().copied().zip(expression_flags(&all)).collect();
         let mut expressions =
             flagged.split(|(_, is_in)| !is_in).map(|run| run.iter().map(|it| it.0).collect::<Vec<_>>());
-        (is_indented && is_new(&all))
-            || (has_keyword && is_new(&item))
+        (is_bare_statement && is_new(&item))
             || all.split(|token| !token.is_marked).any(is_new)
-            || expressions.any(|expression| is_new(&expression))
+            || expressions.any(|expression| expression.iter().any(|token| !token.is_marked) && is_new(&expression))
+    }
+
+    /// Returns true if `code` is more than the notation that a hint needs.
+    fn is_step(&self, code: &[Token<'_>]) -> bool {
+        let count = |signs: &[&str]| code.iter().filter(|token| signs.contains(&token.text)).count();
+        let operators = count(&["+", "-", "*", "/", "%", "//", "**"]);
+        if count(&["{"]) > 1 {
+            return true;
+        }
+        if !has_variable(code) {
+            return false;
+        }
+        if let Some(at) = code.iter().position(|token| token.text == "=") {
+            let value = &code[at + 1..];
+            let is_update = at > 0 && "+-**//%".contains(code[at - 1].text);
+            let is_argument = code[..at].iter().any(|token| token.text == "(");
+            // `a = 3, b = 5` suggests values to try.
+            let is_trial = value.iter().enumerate().all(|(at, token)| {
+                !token.text.starts_with(char::is_alphabetic) || value.get(at + 1).is_some_and(|next| next.text == "=")
+            });
+            let is_computed = has_variable(value) || value.iter().any(|token| token.text == "(");
+            if is_update || (is_computed && !is_trial && !is_argument) {
+                return true;
+            }
+        }
+        let is_constant =
+            |token: &Token<'_>| token.text.parse().is_ok_and(|it: u64| it > MAX_PLAIN_NUMBER) && !self.has(&[*token]);
+        let is_statement = KEYWORDS.contains(&code[0].text) && has_variable(&code[1..]);
+        let operations = operators + count(&["(", "["]);
+        is_statement
+            || count(&["for", "lambda"]) > 0 && operations > 0
+            || operations > if operators > 0 { 1 } else { 2 }
+            || (operations > 0 && (code.iter().any(is_constant) || count(&["\"", "'"]) > 2))
+    }
+}
+
+/// Splits Markdown into prose and code blocks, which alternate.
+fn split_at_fences(text: &str) -> impl Iterator<Item = &str> {
+    text.split("```").flat_map(|part| part.split("~~~"))
+}
+
+/// Returns the code in Markdown: its code blocks, inline code, and lines that look like statements.
+pub(crate) fn code_in(text: &str) -> String {
+    let mut code = Vec::new();
+    for (at, part) in split_at_fences(text).enumerate() {
+        for line in part.lines() {
+            if at % 2 == 1
+                || (!line.contains('`')
+                    && (line.contains(" = ") || line.trim_end().ends_with(')'))
+                    && !line.trim_end().ends_with('.'))
+            {
+                code.push(line);
+            } else {
+                code.extend(line.split('`').skip(1).step_by(2).filter(|span| span.contains(['=', '('])));
+            }
+        }
+    }
+    code.join("\n")
+}
+
+/// Strips the language tag from the first line of a code block, if there is one.
+fn without_language(block: &str) -> &str {
+    let is_name = |line: &str| line.trim().chars().all(|c| c.is_alphanumeric() || "+#-`".contains(c));
+    block.split_once('\n').filter(|(first, _)| is_name(first)).map_or(block, |(_, program)| program)
+}
+
+/// Returns true if `code` has a name that is neither called nor part of a string.
+fn has_variable(code: &[Token<'_>]) -> bool {
+    let mut quote = None;
+    code.iter().enumerate().any(|(at, token)| {
+        if matches!(token.text, "\"" | "'") && quote.take_if(|open| *open == token.text).is_none() {
+            quote.get_or_insert(token.text);
+        }
+        let is_called = code.get(at + 1).is_some_and(|next| next.text == "(");
+        quote.is_none()
+            && token.is_word()
+            && !token.is_number()
+            && !is_called
+            && !matches!(token.text, "True" | "False")
     })
 }
 
@@ -116,7 +222,11 @@ fn is_word_char(c: char) -> bool {
 fn tokens(text: &str) -> Vec<Token<'_>> {
     let (mut found, mut rest, mut is_joined, mut is_marked) = (Vec::new(), text, false, false);
     while let Some(c) = rest.chars().next() {
-        let sign_length = if rest.starts_with("**") { 2 } else { c.len_utf8() };
+        let sign_length = if ["**", "//", "==", "!=", "<=", ">="].iter().any(|sign| rest.starts_with(sign)) {
+            2
+        } else {
+            c.len_utf8()
+        };
         let length = (rest.len() - rest.trim_start_matches(is_word_char).len()).max(sign_length);
         if c == '`' {
             // Consecutive backticks form one delimiter, so toggle only at the last of them.
@@ -172,12 +282,13 @@ fn is_operator(before: Option<&Token<'_>>, token: &Token<'_>, after: Option<&Tok
     let (Some(before), Some(after)) = (before, after) else { return false };
     let is_tight = token.is_joined && after.is_joined;
     match token.text {
-        "=" | "+" | "/" | "<" | ">" | "&" | "|" | "^" => true,
+        "=" | "+" | "//" | "<" | ">" | "==" | "!=" | "<=" | ">=" | "&" | "^" => true,
+        "/" => !(is_tight && before.is_long_word() && after.is_long_word()),
         "%" => is_tight || !(token.is_joined && before.is_number()),
         "*" => token.is_joined == after.is_joined && !before.text.starts_with('*') && after.is_word(),
         "**" => token.is_joined == after.is_joined && before.is_word() && after.is_word(),
         "-" if is_tight => !before.is_long_word() && !after.is_long_word(),
-        "-" => !PROSE_WORDS.contains(&after.text),
+        "-" => !(before.is_long_word() && after.is_long_word()),
         "." => is_tight && before.is_long_word() && after.is_long_word(),
         _ => false,
     }
@@ -197,8 +308,14 @@ mod tests {
             "The `%` operator gives a remainder, and the // operator doesn't.",
             "- **Check** the off-by-one case (e.g. 60), or *read* about `divmod()`.",
             "Is 50% of `h` too much?",
+            "`input` gives the string `\"45\"`, so try `int(\"45\")` and `type(m)`.",
+            "Trace it with a = 3 and b = 5, or with `a = 3, b = 5`.",
+            "So 17 // 5 = 3, and `17 % 5` is 2. What is `n % 2` for an odd number?",
+            "Add `print(h)`, and think of days/hours/minutes. Remember `end=\"\"`.",
+            "1 day = 24 hours, and one hour = 60 minutes.",
+            "```python\n>>> 17 % 5\n2\n\nh = m // 60  # your line\n```",
         ] {
-            assert!(!has_new_code(sentence, KNOWN), "{sentence}");
+            assert!(!KnownCode::new(KNOWN).lacks_code_of(sentence), "{sentence}");
         }
     }
 
@@ -208,20 +325,19 @@ mod tests {
             "Write `h = m // 60 % 24`.",
             "Write h = m // 60 % 24 there.",
             "Write `h = m // 60` `%` `24`.",
-            "Add % 24 to it.",
             "Try ``m % 1440``.",
             "Try **m -= 1440** first.",
-            "Call divmod(m, 60) for that.",
+            "Call divmod(m, 1440) for that.",
             "So:\n~~~\nreturn h\n~~~",
-            "So:\n    import math",
+            "So:\nfor coin in coins:",
             "| 3 | h = h - d * 24 |",
             "# d, h = divmod(h, 24)",
             "Write `if h:",
             "- return h",
-            "1. import math",
-            "Take h ** 2 there.",
+            "It keeps `a * b + product`.",
+            "End with `print(f'{d} d {h} h')`.",
         ] {
-            assert!(has_new_code(sentence, KNOWN), "{sentence}");
+            assert!(KnownCode::new(KNOWN).lacks_code_of(sentence), "{sentence}");
         }
     }
 

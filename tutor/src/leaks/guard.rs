@@ -7,7 +7,9 @@ use lectern_fingerprint::{
     word_count, words,
 };
 
-use super::{arithmetic, code};
+use super::arithmetic;
+use super::code::KnownCode;
+use crate::task::{Task, Wording};
 
 /// Words and symbols that mark the following number as a result.
 const RESULT_WORDS: &[&str] = &[
@@ -62,8 +64,8 @@ const TRAILING_VERBS: &[&str] = &["is", "was", "would be"];
 const TRAILING_WORDS: &[&str] = &["answer", "correct", "result", "right", "total", "value"];
 /// How many words after a number are searched for a phrase like "is our answer".
 const MAX_TRAILING_WORDS: usize = 7;
-/// The delimiter of a Markdown code block.
-const CODE_FENCE: &str = "```";
+/// Words that make the following number a place, as in "line 2".
+const PLACE_WORDS: &[&str] = &["chapter", "lecture", "line", "notes", "page", "part", "section", "slide", "step"];
 /// Negations that make a question rhetorical, so that it is treated as a statement.
 const RHETORICAL: &[&str] = &["n't ", "n’t ", " not "];
 
@@ -74,6 +76,8 @@ pub enum Verdict {
     Fine,
     /// The sentence reveals the answer.
     RevealsAnswer,
+    /// The text has code that the student should write. The answer can continue without it.
+    NewCode,
     /// The sentence repeats a run of words from the answer key.
     RepeatsKey,
     /// The sentence is too long to check.
@@ -89,7 +93,11 @@ pub struct Guard {
     any_number: bool,
     /// The conversation's text. The model may only show code that appears in this text. `None` if code blocks aren't
     /// guarded.
-    allowed_code: Option<String>,
+    allowed_code: Option<KnownCode>,
+    /// The open programming tasks, whose solutions are withheld whatever the question was.
+    open_tasks: Vec<Task>,
+    /// The code in the course's passages, which is never a secret.
+    course_code: KnownCode,
     /// Whether code outside code blocks is guarded too.
     any_inline_code: bool,
     /// The keywords of questions that ask for a name or a definition.
@@ -110,6 +118,8 @@ impl Guard {
             results: HashSet::new(),
             any_number: false,
             allowed_code: None,
+            open_tasks: Vec::new(),
+            course_code: KnownCode::new(""),
             any_inline_code: false,
             definition_keywords: HashSet::new(),
             known_numbers: number_values(conversation),
@@ -159,25 +169,40 @@ impl Guard {
 
     /// Also guards any code block that isn't in `conversation`. In a programming task, the code is the answer.
     #[must_use]
-    pub fn with_any_code(self, conversation: String) -> Guard {
-        Guard { allowed_code: Some(conversation), ..self }
+    pub fn with_any_code(self, conversation: &str) -> Guard {
+        Guard { allowed_code: Some(KnownCode::new(conversation)), ..self }
     }
 
-    /// Also guards any code that isn't in `conversation`, inside or outside code blocks. Does nothing unless the work
-    /// is known to be a program, or the conversation is about one.
+    /// Also guards any code that isn't in `conversation`, inside or outside code blocks.
     #[must_use]
-    pub fn with_any_program(self, conversation: String, is_program: bool) -> Guard {
-        if is_program || code::is_about_programs(&conversation) {
-            Guard { any_inline_code: true, ..self.with_any_code(conversation) }
-        } else {
-            self
+    pub fn with_any_program(self, conversation: &str) -> Guard {
+        Guard { any_inline_code: true, ..self.with_any_code(conversation) }
+    }
+
+    /// Also guards code that solves one of these tasks.
+    #[must_use]
+    pub fn with_open_tasks(self, open_tasks: Vec<Task>) -> Guard {
+        Guard { open_tasks, ..self }
+    }
+
+    /// Returns true if `text` has code of its own, and `all_code` of the answer up to and including it solves an open
+    /// task.
+    pub fn solves_open_task(&self, text: &str, all_code: &str) -> bool {
+        if self.any_inline_code || self.open_tasks.is_empty() || !self.course_code.lacks_code_of(text) {
+            return false;
         }
+        let code = Wording::new(all_code);
+        self.open_tasks.iter().any(|task| task.is_solved_by(&code))
     }
 
     /// Allows the code in the course's `pages`, even if new code is guarded.
     #[must_use]
-    pub fn with_course_code(self, pages: &str) -> Guard {
-        Guard { allowed_code: self.allowed_code.map(|allowed| format!("{allowed}\n{pages}")), ..self }
+    pub fn with_course_code(mut self, pages: &str) -> Guard {
+        self.course_code.add(pages);
+        if let Some(allowed) = &mut self.allowed_code {
+            allowed.add(pages);
+        }
+        self
     }
 
     /// Returns true if no fingerprint, number or code is guarded.
@@ -194,31 +219,29 @@ impl Guard {
         let reveals = numbers(sentence).iter().any(is_leaked)
             || self.reveals_phrase(sentence, &sentence_words)
             || self.reveals_definition(sentence);
-        if reveals || self.reveals_code(sentence) {
+        if reveals {
             Verdict::RevealsAnswer
         } else if runs(&sentence_words, RUN_WORDS).any(repeats) {
             Verdict::RepeatsKey
+        } else if self.reveals_code(sentence) {
+            Verdict::NewCode
         } else {
             Verdict::Fine
         }
     }
 
-    /// Returns true if the sentence has a code block that doesn't appear verbatim in the conversation. Also returns
-    /// true if a code block is still open at the end of the sentence, or if there is guarded code outside the blocks.
     fn reveals_code(&self, sentence: &str) -> bool {
         let Some(allowed) = &self.allowed_code else { return false };
-        let parts: Vec<&str> = sentence.split(CODE_FENCE).collect();
-        let is_allowed = |block: &&str| allowed.contains(without_language(block).trim());
-        parts.len().is_multiple_of(2)
-            || !parts.iter().skip(1).step_by(2).all(is_allowed)
-            || (self.any_inline_code && parts.iter().step_by(2).any(|prose| code::has_new_code(prose, allowed)))
+        if self.any_inline_code { allowed.lacks_code_of(sentence) } else { allowed.lacks_block_of(sentence) }
     }
 
     fn is_guarded_number(&self, sentence: &str, Number { value, start, .. }: &Number) -> bool {
         // Numbers written as words, as in "one thing more", don't count as new values.
         let in_digits = sentence[*start..].starts_with(|c: char| c.is_ascii_digit());
         let is_new = !self.known_numbers.contains(value) && !self.title_numbers.contains(value);
-        (self.any_number && in_digits && is_new) || self.results.contains(value) || self.fingerprint.has_number(value)
+        let before = sentence[..*start].split_whitespace().next_back().unwrap_or_default().to_lowercase();
+        let is_guessed = (self.any_number && in_digits && is_new) || self.results.contains(value);
+        (is_guessed && !PLACE_WORDS.contains(&before.as_str())) || self.fingerprint.has_number(value)
     }
 
     /// Returns true if the sentence reveals a correct answer that is a word or a phrase.
@@ -262,12 +285,6 @@ impl Guard {
         let is_result = has_result_prefix(&sentence[..number.start]) || has_result_suffix(&sentence[number.end..]);
         if self.known_numbers.contains(&number.value) { is_result && !in_question } else { is_result || !in_question }
     }
-}
-
-/// Strips the language tag from the first line of a code block, if there is one.
-fn without_language(block: &str) -> &str {
-    let is_name = |line: &str| line.chars().all(|c| c.is_alphanumeric() || "+#-".contains(c));
-    block.split_once('\n').filter(|(first, _)| is_name(first)).map_or(block, |(_, program)| program)
 }
 
 /// Returns the values of all numbers in a text.

@@ -18,7 +18,9 @@
 //! because a multiple-choice question has already listed all options. However, if the answer has several words and
 //! hasn't appeared in the conversation, it leaks in any statement.
 //!
-//! If there is no answer key, the guard infers the expected answer from the questions in the conversation, and applies
+//! For a program, the solution is code, so only new code is withheld.
+//!
+//! For other work without an answer key, the guard infers the expected answer from the questions in the conversation, and applies
 //! the same rules ([`Guard::with_question`]).
 
 mod answer;
@@ -29,5 +31,6 @@ mod guard;
 mod tests;
 
 pub use answer::Subject;
-pub use code::is_source_extension;
+pub(crate) use code::code_in;
+pub use code::{is_about_programs, is_source_extension};
 pub use guard::{Guard, Verdict};

@@ -4,24 +4,22 @@ use std::collections::HashSet;
 use std::time::Instant;
 
 use lectern_client::{Client, ClientError, v1};
-use lectern_search::{content_words, stemmed};
+use lectern_search::stemmed;
 use tonic::{Code, Status};
 
 use super::course_texts::CourseText;
-use super::explanation_style::Style;
-use super::grades;
 use super::material_index::CourseListing;
 use super::refusal::{from_cluster_error, status};
+use super::{compose, grades, intent};
+use crate::instructions::Style;
 use crate::policy::{self, Level, Off, Rules, Subject};
 use crate::request::Turn;
 
 /// The number of rows to request per page.
 pub(super) const PAGE_SIZE: u32 = 500;
-/// A student can have an earlier question answered again in another style, if it is at most this many messages back.
-///
-/// The cluster only checks the latest 50 messages for text quoted from assignments. An older question would escape that
-/// check, and could get more help than its assignment allows.
-const MAX_RESTYLE_DISTANCE: usize = 40;
+/// The most earlier messages that are used. The cluster only checks the latest 50 for text quoted from assignments, so
+/// an older question could get more help than its assignment allows.
+const MAX_HISTORY: usize = 40;
 
 /// A question and its context, as read from the cluster.
 #[derive(Debug)]
@@ -34,15 +32,16 @@ pub(super) struct QuestionContext {
     pub number: u64,
     /// The number of the message to answer.
     pub message: u32,
-    /// The text of the question. If the latest message only requests another style ("shorter, please"), this holds the
-    /// student's previous question.
+    /// The text of the question.
     pub text: String,
     /// The messages before the question, oldest first.
     pub history: Vec<Turn>,
-    /// The style that the student last asked for in the thread.
-    pub requested_style: Option<Style>,
-    /// True if the message only asks for the last answer in another style.
-    pub is_restyled: bool,
+    /// The sources of the latest answer that has any.
+    pub cited: Vec<v1::Citation>,
+    /// The style of the latest answer that has one.
+    pub previous_style: String,
+    /// The practice questions that the asker last got wrong.
+    pub mistakes: Vec<v1::Mistake>,
     /// The level of the tutor's last answer, and the student's attempt count at that time.
     pub previous_help: Option<(Level, u32)>,
     /// The assignment that the question is about, as the asker sees it.
@@ -98,17 +97,19 @@ impl QuestionContext {
             let text = "the tutor has answered already; write another question, and ask again";
             status(Code::FailedPrecondition, "WRONG_STATE", text)
         })?;
-        let mut answers = before.iter().rev().filter_map(|message| message.tutor.as_ref());
-        let previous_help = answers.find_map(|answer| Some((Level::from_name(&answer.level)?, answer.attempts)));
-        let mut asked = QuestionContext {
+        let before = &before[before.len().saturating_sub(MAX_HISTORY)..];
+        let answers = || before.iter().rev().filter_map(|message| message.tutor.as_ref());
+        let previous_help = answers().find_map(|answer| Some((Level::from_name(&answer.level)?, answer.attempts)));
+        let asked = QuestionContext {
             user_id: thread.author.unwrap_or_default().user_id,
             course: thread.course_slug,
             number,
             message: last.number,
             text: question_text(&thread.title, last),
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
-            requested_style: None,
-            is_restyled: false,
+            cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
+            previous_style: answers().map(|it| it.style.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
+            mistakes: prepared.mistakes,
             previous_help,
             assignment,
             mode,
@@ -122,24 +123,18 @@ impl QuestionContext {
             time_zone: course_info.time_zone,
             now_ms,
         };
-        asked.resolve_style();
         Ok((asked, listed))
     }
 
-    /// Finds the style that the student asked for. If the latest message is only a style request, makes the student's
-    /// previous question the one to answer.
-    fn resolve_style(&mut self) {
-        let earlier = self.history.iter().rev().filter_map(student_text);
-        self.requested_style = std::iter::once(self.text.as_str()).chain(earlier).find_map(Style::requested_in);
-        let is_question = |turn: &Turn| student_text(turn).is_some_and(|text| Style::from_reply(text).is_none());
-        if Style::from_reply(&self.text).is_some()
-            && let Some(at) = self.history.iter().rposition(is_question)
-            && self.history.len() - at <= MAX_RESTYLE_DISTANCE
-        {
-            self.text = student_text(&self.history[at]).unwrap_or_default().to_owned();
-            self.history.truncate(at);
-            self.is_restyled = true;
-        }
+    /// Returns the student's messages, starting with the question and going back.
+    pub fn student_messages(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(self.text.as_str()).chain(self.history.iter().rev().filter_map(student_text))
+    }
+
+    /// Returns the topics of the student's results and of the assignments. A topic can occur more than once.
+    pub fn topics(&self) -> impl Iterator<Item = &str> {
+        let assigned = self.assignments.iter().flat_map(|it| &it.settings).flat_map(|settings| &settings.topics);
+        self.mastery.topics.iter().map(|it| &it.topic).chain(assigned).map(String::as_str)
     }
 
     /// Fetches the assignments whose text the asker quotes, except for the thread's own assignment.
@@ -163,21 +158,24 @@ impl QuestionContext {
     /// previous question. The second query is a fallback for questions like "how do I begin?". This fallback contains
     /// all of the thread's questions and the assignment's text.
     pub fn search_queries(&self) -> Vec<String> {
-        let before = self.history.iter().filter_map(student_text).filter(|text| Style::from_reply(text).is_none());
-        let questions: Vec<&str> = before.chain([self.text.as_str()]).collect();
-        let count = if is_follow_up(&self.text) { 2 } else { 1 };
+        let has_subject = |text: &&str| {
+            Style::from_reply(text).is_none() && !intent::lacks_subject(text) && !intent::is_small_talk(text)
+        };
+        let mut questions: Vec<&str> = self.history.iter().filter_map(student_text).filter(has_subject).collect();
+        // A request for another style would only find passages with words like "short".
+        if questions.is_empty()
+            || !(Style::from_reply(&self.text).is_some()
+                || (intent::is_lost(&self.text) && intent::lacks_subject(&self.text)))
+        {
+            questions.push(&self.text);
+        }
+        let count = if questions.last().is_some_and(|last| intent::is_follow_up(last)) { 2 } else { 1 };
         let mut latest = questions[questions.len().saturating_sub(count)..].join("\n");
         // Materials refer to an assignment by its title, so add the title for slugs like `hw2`.
         for work in self.named_assignments() {
             latest = format!("{latest}\n{}", work.settings.as_ref().map_or("", |settings| settings.title.as_str()));
         }
         vec![latest, format!("{}\n{}", questions.join("\n"), self.assignment_text().unwrap_or_default())]
-    }
-
-    /// Returns whether the thread is about a quiz.
-    pub fn is_about_quiz(&self) -> bool {
-        let settings = self.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
-        settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz))
     }
 
     /// Returns true if the question names an assignment, or uses a word like "homework" or "submit".
@@ -261,13 +259,13 @@ fn question_text(title: &str, message: &v1::ThreadMessage) -> String {
     }
 }
 
-/// Returns true if a message can't be understood without the question before it.
-fn is_follow_up(text: &str) -> bool {
-    const REFERENCES: &[&str] = &["it", "that", "them", "there", "these", "they", "this", "those"];
-    let stems = stemmed(text);
-    content_words(text).is_empty()
-        || stems.first().is_some_and(|first| ["and", "but", "or", "so"].contains(&first.as_str()))
-        || stems.iter().any(|stem| REFERENCES.contains(&stem.as_str()))
+/// Returns true if an assignment is graded, and the asker is still expected to submit it.
+pub(super) fn is_open(assignment: &v1::Assignment) -> bool {
+    matches!(subject(Some(assignment), Level::Hint), Subject::Assignment { graded: true, over: false, .. })
+}
+
+pub(super) fn is_quiz(assignment: &v1::Assignment) -> bool {
+    assignment.settings.as_ref().is_some_and(|it| it.submission_types().any(|kind| kind == v1::SubmissionType::Quiz))
 }
 
 fn student_text(turn: &Turn) -> Option<&str> {
@@ -281,8 +279,8 @@ fn turn(title: &str, message: &v1::ThreadMessage) -> Turn {
     if message.tutor.is_some() && message.body.contains(grades::FOOTER) {
         // Keep grades out of prompts.
         Turn::Tutor("(The student's grades were shown.)".into())
-    } else if message.tutor.is_some() {
-        Turn::Tutor(message.body.clone())
+    } else if let Some(answer) = &message.tutor {
+        Turn::Tutor(compose::dialogue_text(&message.body, answer))
     } else {
         Turn::Student(question_text(title, message))
     }
@@ -396,8 +394,9 @@ pub(super) mod tests {
             previous_help: None,
             assignment: None,
             mode: v1::TutorMode::On,
-            requested_style: None,
-            is_restyled: false,
+            cited: Vec::new(),
+            previous_style: String::new(),
+            mistakes: Vec::new(),
             mastery: v1::ListMasteryResponse::default(),
             announcements: Vec::new(),
             materials: Vec::new(),
@@ -442,22 +441,10 @@ pub(super) mod tests {
             .into_iter()
             .flat_map(|text| [Turn::Student(text.into()), Turn::Tutor("So.".into())])
             .collect();
-        let mut asked = QuestionContext { text: "shorter".into(), history: history.clone(), ..empty_question() };
-        asked.resolve_style();
-        assert_eq!((&*asked.text, asked.history.len()), ("What is a loop?", 2));
-        assert_eq!(asked.requested_style, Some(Style::Questions));
-        let mut next = QuestionContext { text: "What is a set?".into(), history, ..empty_question() };
-        next.resolve_style();
-        assert_eq!((next.requested_style, next.is_restyled), (Some(Style::WorkedExample), false));
-    }
-
-    #[test]
-    fn style_request_ignores_question_too_far_back() {
-        let mut history = vec![Turn::Student("What is a loop?".into())];
-        history.resize(MAX_RESTYLE_DISTANCE + 1, Turn::Student("short".into()));
-        let mut asked = QuestionContext { text: "short".into(), history, ..empty_question() };
-        asked.resolve_style();
-        assert!(!asked.is_restyled);
+        for text in ["shorter", "I'm lost"] {
+            let asked = QuestionContext { text: text.into(), history: history.clone(), ..empty_question() };
+            assert_eq!(asked.search_queries()[0], "What is a loop?");
+        }
     }
 
     #[test]

@@ -8,16 +8,12 @@ use lectern_client::{Client, ClientError, ClientOptions, Secret, Trust};
 use lectern_tls::Paths;
 use serde::Deserialize;
 
+use crate::choice::{Choice, DEFAULT_MODEL};
 use crate::client::Limits;
+use crate::host;
 use crate::policy::Level;
 use crate::quota::{Quota, Quotas};
 use crate::request::Model;
-
-/// The recommended language model. It follows instructions, reads code, doesn't spend tokens on thinking, needs about
-/// 3 GB of memory, and has the Apache licence.
-pub const DEFAULT_MODEL: &str = "qwen3:4b-instruct";
-/// The default model of release 0.2. It fails the accuracy test in the `facts` module.
-pub const PREVIOUS_DEFAULT_MODEL: &str = "qwen2.5-coder:0.5b";
 
 /// A tutor's configuration. `lectern-tutor run --help` describes each key.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
@@ -102,7 +98,7 @@ pub struct OllamaConfig {
 impl Default for OllamaConfig {
     fn default() -> OllamaConfig {
         OllamaConfig {
-            url: "http://127.0.0.1:11434".into(),
+            url: host::url(&std::env::var("OLLAMA_HOST").unwrap_or_default()),
             model: DEFAULT_MODEL.into(),
             model_is_named: false,
             require_test: None,
@@ -262,7 +258,16 @@ impl Config {
     pub fn model(&self) -> Model {
         let OllamaConfig { model, context, answer, temperature, threads, cloud, .. } = self.ollama.clone();
         let threads = Some(threads).filter(|threads| *threads > 0);
-        Model { name: model, context, answer, temperature, threads, cloud }
+        Model { name: model, context, answer, temperature, threads, cloud, thinks: false }
+    }
+
+    /// Returns the rules for choosing the language model.
+    pub fn choice(&self) -> Choice {
+        Choice {
+            is_automatic: !self.ollama.model_is_named,
+            requires_test: self.requires_test(),
+            scores: self.model_tests.clone(),
+        }
     }
 
     /// Returns the timeouts for model requests.
@@ -345,5 +350,18 @@ mod tests {
         assert!(refused.contains("metrics_listen") && refused.contains("127.0.0.1"), "{refused}");
         let refused = load(&format!("{MINIMAL}typo = 1\n")).expect_err("unknown");
         assert!(refused.contains("typo"), "{refused}");
+    }
+
+    #[test]
+    fn named_model_need_not_pass_test() {
+        for (keys, expected) in [
+            ("", (true, true)),
+            ("require_test = false", (true, false)),
+            ("model = \"m\"", (false, false)),
+            ("model = \"m\"\nrequire_test = true", (false, true)),
+        ] {
+            let choice = load(&format!("{MINIMAL}[ollama]\n{keys}")).expect("usable").choice();
+            assert_eq!((choice.is_automatic, choice.requires_test), expected, "{keys}");
+        }
     }
 }

@@ -9,6 +9,7 @@ use crate::sections;
 
 /// A text's id in the search index starts with a prefix that says what kind of text it is.
 const ASSIGNMENT_PREFIX: &str = "assignment ";
+const SYLLABUS_PREFIX: &str = "syllabus ";
 const STAFF_ANSWER_PREFIX: &str = "thread ";
 
 /// The syllabus, an assignment's description, an announcement or a staff answer.
@@ -30,10 +31,25 @@ pub(super) fn is_staff_answer(id: &str) -> bool {
     id.starts_with(STAFF_ANSWER_PREFIX)
 }
 
+pub(super) fn is_syllabus(id: &str) -> bool {
+    id.starts_with(SYLLABUS_PREFIX)
+}
+
+/// Returns true if an id from the search index belongs to a material. Only those have no prefix.
+pub(super) fn is_material(id: &str) -> bool {
+    !id.contains(' ')
+}
+
+/// Returns the assignment's id if an id from the search index belongs to an assignment.
+pub(super) fn assignment_id(id: &str) -> Option<&str> {
+    id.strip_prefix(ASSIGNMENT_PREFIX)
+}
+
 impl CourseText {
     /// Returns the course's syllabus and assignment descriptions, as the student sees them.
     pub fn all(course: &v1::Course, assignments: &[v1::Assignment]) -> Vec<CourseText> {
-        let syllabus = Self::new(format!("syllabus {}", course.course_id), "Syllabus".into(), course.syllabus.clone());
+        let syllabus =
+            Self::new(format!("{SYLLABUS_PREFIX}{}", course.course_id), "Syllabus".into(), course.syllabus.clone());
         let assignment = |assignment: &v1::Assignment| {
             let settings = assignment.settings.clone().unwrap_or_default();
             CourseText {

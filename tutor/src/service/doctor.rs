@@ -8,21 +8,23 @@ use lectern_search::{Part, Passage};
 use lectern_tls::{Material, Paths};
 use ollama_rs::error::OllamaError;
 
-use super::config::{Config, DEFAULT_MODEL};
-use super::model_test;
+use super::config::Config;
 use super::question::describe_end;
 use crate::budget::Estimate;
-use crate::client::Client as Ollama;
+use crate::catalogue::Catalogue;
+use crate::choice::{Chosen, DEFAULT_MODEL, NoModel};
+use crate::client::{CallError, Client as Ollama};
 use crate::embedding::Embedder;
 use crate::facts::{self, MAX_MISSES, Score};
 use crate::fences::Fences;
+use crate::instructions::{self, Style};
 use crate::policy::Level;
-use crate::request::{self, MAX_EXCERPTS, Question};
+use crate::request::{self, MAX_EXCERPTS, Model, Question};
 use crate::stream::{Counts, End};
 
 /// The speed check fails if the model generates fewer tokens per second than this.
 const MIN_TOKENS_PER_SECOND: f64 = 5.0;
-/// The longest acceptable wait for the model's first word, in seconds. Students read the best passage while they wait.
+/// The longest acceptable wait for the model's first word, in seconds.
 const MAX_FIRST_WORD_SECONDS: f64 = 30.0;
 /// A sample excerpt of typical length, for the speed check.
 const EXCERPT: &str = "A while loop repeats its block as long as its condition is true. The condition is tested before each \
@@ -77,30 +79,34 @@ pub async fn run_checks(
         Ok(ollama) => ollama,
         Err(error) => return report(failed("Ollama", error.to_string())),
     };
-    model_test::keep_previous_default(&mut config).await;
-    let findings = check_model(&config, &ollama).await;
-    // The speed is only checked if the model is installed and allowed.
-    let is_usable = findings.iter().any(|finding| finding.subject == SPEED);
-    findings.into_iter().for_each(&mut report);
-    if is_usable {
-        report(check_facts(&config, &ollama, retest, on_progress).await);
+    let Some(chosen) = check_model(&config, &ollama, &mut report).await else { return };
+    config.ollama.model.clone_from(&chosen.model.name);
+    report(check_context(&config, &ollama).await);
+    if let Some(host) = chosen.entry.cloud_host() {
+        report(passed("cloud", format!("students' questions go to {host}, and students are told so")));
     }
+    report(check_speed(&config, &ollama, &chosen.model).await);
+    report(check_facts(&config, &ollama, &chosen, retest, on_progress).await);
 }
 
 /// Tests the model's accuracy and saves the result. Reuses a saved result unless `retest` is set.
-async fn check_facts(config: &Config, ollama: &Ollama, retest: bool, on_progress: impl FnMut(usize, usize)) -> Finding {
-    let Ok(Some(digest)) = ollama.model_digest(&config.ollama.model).await else {
-        return failed(FACTS, "Ollama no longer lists the model; run doctor again");
-    };
-    if let Some(score) = model_test::saved_score(config, &digest).filter(|_| !retest) {
+async fn check_facts(
+    config: &Config,
+    ollama: &Ollama,
+    chosen: &Chosen,
+    retest: bool,
+    on_progress: impl FnMut(usize, usize),
+) -> Finding {
+    let digest = &chosen.entry.digest;
+    if let Some(score) = facts::read_scores(&config.model_tests).remove(digest).filter(|_| !retest) {
         return describe_score(config, &score);
     }
-    let score = match facts::test(ollama, &config.model(), config.timeouts(), on_progress).await {
+    let score = match facts::test(ollama, &chosen.model, config.timeouts(), on_progress).await {
         Ok(score) => score,
         Err(end) => return failed(FACTS, format!("the model did not answer: {}", describe_end(&end))),
     };
     let finding = describe_score(config, &score);
-    match model_test::save_score(config, &digest, &score) {
+    match facts::save_score(&config.model_tests, digest, &score) {
         Ok(()) => finding,
         Err(error) => {
             let path = config.model_tests.display();
@@ -169,45 +175,31 @@ fn check_certificate(paths: &Paths) -> Finding {
     passed(SUBJECT, message)
 }
 
-/// Checks that Ollama is running, and that the configured model is installed, allowed and fast enough.
-async fn check_model(config: &Config, ollama: &Ollama) -> Vec<Finding> {
+/// Checks that Ollama is running and has a model that the tutor may use. Returns that model.
+async fn check_model(config: &Config, ollama: &Ollama, report: &mut impl FnMut(Finding)) -> Option<Chosen> {
+    if let Err(error) = ollama.ollama().list_local_models().await {
+        let problem = describe_ollama_error(&config.ollama.url, &error);
+        report(failed("Ollama", format!("{problem}. Until then the tutor only quotes from the course")));
+        return None;
+    }
+    report(passed("Ollama", format!("answers at {}", config.ollama.url)));
+    if let Some(finding) = check_embedding(&config.ollama.embedding, ollama).await {
+        report(finding);
+    }
     let name = &config.ollama.model;
-    let models = match ollama.ollama().list_local_models().await {
-        Ok(models) => models,
-        Err(error) => {
-            let message = format!(
-                "{}. Until then the tutor only quotes from the course",
-                describe_ollama_error(&config.ollama.url, &error)
-            );
-            return vec![failed("Ollama", message)];
+    let problem = match config.choice().choose(&Catalogue::new(ollama.clone()), &config.model()).await {
+        Ok(chosen) if !chosen.entry.digest.is_empty() => {
+            report(passed("model", format!("{} is installed", chosen.model.name)));
+            return Some(chosen);
         }
+        Ok(_) | Err(NoModel::Ollama(CallError::Refused(_))) => {
+            failed("model", format!("{name} is not installed; get it: ollama pull {name}"))
+        }
+        Err(why @ NoModel::Cloud(_)) => failed("cloud", why.to_string()),
+        Err(why) => failed("model", why.to_string()),
     };
-    let mut findings = vec![passed("Ollama", format!("answers at {}", config.ollama.url))];
-    findings.extend(check_embedding(&config.ollama.embedding, ollama).await);
-    let is_configured_model = |model: &str| model == name || model.strip_suffix(":latest") == Some(name);
-    if !models.iter().any(|model| is_configured_model(&model.name)) {
-        findings.push(failed("model", format!("{name} is not installed; get it: ollama pull {name}")));
-        return findings;
-    }
-    findings.push(passed("model", format!("{name} is installed")));
-    findings.push(check_context(config, ollama).await);
-    match ollama.cloud_host(name).await {
-        Ok(Some(host)) if !config.ollama.cloud => {
-            let message = format!(
-                "{name} runs at {host}, so students' questions would leave your machines, and the tutor does not use \
-                 it. Choose another model, or allow this: cloud = true in [ollama]"
-            );
-            findings.push(failed("cloud", message));
-            return findings;
-        }
-        Ok(Some(host)) => {
-            findings.push(passed("cloud", format!("students' questions go to {host}, and students are told so")));
-        }
-        Ok(None) => {}
-        Err(error) => findings.push(failed("cloud", format!("Ollama does not say where {name} runs: {error}"))),
-    }
-    findings.push(check_speed(config, ollama).await);
-    findings
+    report(problem);
+    None
 }
 
 /// Checks the embedding model, if one is configured. The tutor also works without one.
@@ -273,7 +265,7 @@ async fn check_context(config: &Config, ollama: &Ollama) -> Finding {
 
 /// Measures the model's speed. The test prompt is as long as a real one, because processing the prompt takes most of
 /// the time.
-async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
+async fn check_speed(config: &Config, ollama: &Ollama, model: &Model) -> Finding {
     let excerpt = |ordinal| Passage {
         material: String::new(),
         material_title: "Notes".into(),
@@ -285,23 +277,20 @@ async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
         score: 1.0,
     };
     let question = Question {
-        level: Level::FullExplanation,
-        style: "",
-        assignment: None,
-        history: &[],
+        instructions: &instructions::for_question(Level::FullExplanation, Style::Questions),
         passages: &(1..=MAX_EXCERPTS).map(excerpt).collect::<Vec<_>>(),
         message: "When do I take a while loop?",
+        ..Question::default()
     };
     // Use a fresh nonce, as real questions do. Otherwise the model could reuse its cached prompt and appear too fast.
     let mut nonce = [0; 8];
     if let Err(error) = getrandom::fill(&mut nonce) {
         return failed(SPEED, error.to_string());
     }
-    let model = config.model();
-    let Some(request) = request::build(&model, &Estimate::default(), &Fences::new(nonce), &question) else {
+    let Some(request) = request::build(model, &Estimate::default(), &Fences::new(nonce), &question) else {
         return failed(SPEED, "there is no room for a question beside its excerpts; make ollama.context larger");
     };
-    if let Err(error) = ollama.load(&request::load(&model)).await {
+    if let Err(error) = ollama.load(&request::load(model)).await {
         return failed(SPEED, format!("the model is not loaded: {error}"));
     }
     let (start, mut first) = (Instant::now(), None);

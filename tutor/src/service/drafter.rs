@@ -106,8 +106,8 @@ async fn draft_question(
     let mut nonce = [0; 8];
     getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
     let text = chunk.text();
-    let body = draft::request(&shared.config.model(), &Fences::new(nonce), &chunk.title, &text);
-    let reply = match shared.tutor.generate(asking, &body).await.map_err(denied)? {
+    let body = |model: &_| draft::request(model, &Fences::new(nonce), &chunk.title, &text);
+    let reply = match shared.tutor.generate(asking, body).await.map_err(denied)? {
         Ok(reply) => reply,
         // A small model may ramble about one passage, or reject that passage as too long, but still succeed with the
         // next one.

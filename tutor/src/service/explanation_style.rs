@@ -1,7 +1,11 @@
 //! Chooses the style of an answer, and explains the choice to the student.
 
-use lectern_client::v1::{self, ExplanationStyle, TopicMastery};
-use lectern_search::{content_words, stemmed};
+use lectern_client::v1::{ExplanationStyle, TopicMastery};
+use lectern_search::{Passage, content_words, stemmed};
+
+use super::asker::QuestionContext;
+use super::intent;
+use crate::instructions::Style;
 
 /// Phrases that request a style when they appear in a question.
 const PHRASES: &[(Style, &[&str])] = &[
@@ -19,23 +23,13 @@ const REPLIES: &[(Style, &str)] = &[
 const REPLY_FILLERS: &str = "again another bit little more one passage say version";
 const MAX_REPLY_WORDS: usize = 10;
 
-/// The style of the tutor's explanation. The help `Level` limits how much an answer reveals, while the style sets how
-/// the answer is presented.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Style {
-    /// Shows a worked example. For students who struggle with the topic.
-    WorkedExample,
-    /// Explains in full, in small steps. For students with medium or unknown mastery.
-    Hints,
-    /// Answers briefly and asks guiding questions. For students who know the topic well.
-    Questions,
-}
-
 /// Why an answer has its style.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Reason {
     /// The student asked for the style in this thread.
     Requested,
+    /// The student said in this thread that they can't follow.
+    Lost,
     /// The student chose the style for the whole course.
     Chosen,
     /// The style suits the student's mastery of this topic.
@@ -54,27 +48,39 @@ pub(super) struct Adaptation {
 }
 
 impl Adaptation {
-    /// Chooses the style. The student's own choice takes priority. Otherwise the style depends on their mastery.
-    ///
-    /// The topic is taken from the first of `texts` that mentions any. If that text mentions several topics, the
-    /// student's weakest is used.
-    pub fn choose(requested: Option<Style>, mastery: &v1::ListMasteryResponse, texts: &[&str]) -> Adaptation {
+    /// Chooses the style. What the student last said about it takes priority, then their choice for the course, then
+    /// their mastery of `topic`.
+    pub fn choose(asked: &QuestionContext, topic: Option<&TopicMastery>) -> Adaptation {
+        let mastery = &asked.mastery;
+        let wished = |(age, text): (usize, &str)| {
+            if intent::is_lost(text) {
+                return Some((Style::WorkedExample, Reason::Lost));
+            }
+            // "An example of a set" is a wish for one answer. A reply like "shorter" lasts.
+            let style = if age == 0 { Style::requested_in(text) } else { Style::from_reply(text) };
+            Some((style?, Reason::Requested))
+        };
         let by_topic = || {
-            let topic = texts.iter().find_map(|text| weakest_topic(&mastery.topics, text))?;
+            let topic = topic.filter(|topic| topic.percent.is_some())?;
             Some((Style::from_proto(topic.style())?, Reason::Topic(topic.topic.clone())))
         };
-        let (style, reason) = requested
-            .map(|style| (style, Reason::Requested))
+        // Good results in other topics don't show that the student knows this one.
+        let overall = Style::from_proto(mastery.overall_style())
+            .filter(|style| *style != Style::Questions || mastery.topics.is_empty());
+        let (style, reason) = asked
+            .student_messages()
+            .enumerate()
+            .find_map(wished)
             .or_else(|| Some((Style::from_proto(mastery.chosen_style())?, Reason::Chosen)))
             .or_else(by_topic)
-            .or_else(|| Some((Style::from_proto(mastery.overall_style())?, Reason::Overall)))
+            .or_else(|| Some((overall?, Reason::Overall)))
             .unwrap_or((Style::Hints, Reason::NoLevel));
         Adaptation { style, reason }
     }
 
     /// Returns true if the student asked for the style.
     pub fn is_wanted(&self) -> bool {
-        matches!(self.reason, Reason::Requested | Reason::Chosen)
+        matches!(self.reason, Reason::Requested | Reason::Lost | Reason::Chosen)
     }
 
     /// Explains the choice of style, as in "With an example, because you are new to loops." The sentence never includes
@@ -86,6 +92,7 @@ impl Adaptation {
         };
         let because = match (&self.reason, self.style) {
             (Reason::Requested, _) => "you asked for it".into(),
+            (Reason::Lost, _) => "you found it hard to follow".into(),
             (Reason::Chosen, _) => "you chose that for this course".into(),
             (Reason::NoLevel, _) => "you have no level yet".into(),
             (_, Style::WorkedExample) => format!("you are new to {subject}"),
@@ -101,14 +108,38 @@ impl Adaptation {
     }
 }
 
-/// Returns the student's weakest topic among those that `text` names.
-fn weakest_topic<'a>(topics: &'a [TopicMastery], text: &str) -> Option<&'a TopicMastery> {
-    let stems = stemmed(text);
-    let is_named = |topic: &&TopicMastery| {
-        let name = stemmed(&topic.topic);
-        !name.is_empty() && name.iter().all(|stem| stems.contains(stem))
+/// Returns the topic of a question, with the student's mastery of it.
+///
+/// The topic comes from the first text that names any: the question, the earlier questions if this one follows up on
+/// them, the assignment, or the best passage. If that text names several, the student's weakest is used.
+pub(super) fn topic(asked: &QuestionContext, best: Option<&Passage>) -> Option<TopicMastery> {
+    let settings = asked.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
+    let continues = intent::is_follow_up(&asked.text) || best.is_none() || intent::wants_quiz(&asked.text);
+    let mut texts: Vec<String> =
+        asked.student_messages().take(if continues { usize::MAX } else { 1 }).map(str::to_owned).collect();
+    texts.extend(settings.map(|it| format!("{}\n{}", it.title, it.topics.join("\n"))));
+    texts.extend(best.into_iter().flat_map(|best| [best.title.clone(), best.material_title.clone()]));
+    let mastery = |name: &str| {
+        let known = asked.mastery.topics.iter().find(|it| it.topic == name).cloned();
+        known.unwrap_or_else(|| TopicMastery { topic: name.into(), ..TopicMastery::default() })
     };
-    topics.iter().filter(|topic| topic.percent.is_some()).filter(is_named).min_by_key(|topic| topic.percent)
+    texts.iter().find_map(|text| {
+        let stems = stemmed(text);
+        let is_named = |topic: &&str| {
+            let name = stemmed(topic);
+            !name.is_empty() && name.iter().all(|stem| stems.contains(stem))
+        };
+        asked.topics().filter(is_named).map(mastery).min_by_key(|topic| (topic.percent.is_none(), topic.percent))
+    })
+}
+
+/// Lists the student's recent mistakes in a topic for the prompt, latest first.
+pub(super) fn mistakes(asked: &QuestionContext, topic: Option<&TopicMastery>) -> String {
+    let in_topic = asked.mistakes.iter().rev().filter(|it| topic.is_some_and(|topic| topic.topic == it.topic));
+    in_topic
+        .map(|it| format!("{}\nThe student's wrong answer: {}", it.question.trim(), it.answer))
+        .collect::<Vec<_>>()
+        .join("\n\n")
 }
 
 impl Style {
@@ -122,7 +153,7 @@ impl Style {
     }
 
     /// Returns the style that a message asks for, if the message says nothing else, as in "shorter, please".
-    pub fn from_reply(message: &str) -> Option<Style> {
+    pub(super) fn from_reply(message: &str) -> Option<Style> {
         const MAX_REPLY_BYTES: usize = 500;
         if message.len() > MAX_REPLY_BYTES {
             return None;
@@ -136,36 +167,29 @@ impl Style {
     }
 
     /// Returns the style that a message asks for, as in "explain loops with an example".
-    pub fn requested_in(message: &str) -> Option<Style> {
+    fn requested_in(message: &str) -> Option<Style> {
         let lowercase = message.to_lowercase();
         let named = PHRASES.iter().find(|(_, phrases)| phrases.iter().any(|phrase| lowercase.contains(phrase)));
         Style::from_reply(message).or(named.map(|(style, _)| *style))
     }
 
     /// Returns the name under which the style is stored with an answer.
-    pub fn name(self) -> &'static str {
+    pub(super) fn name(self) -> &'static str {
         match self {
             Style::WorkedExample => "worked_example",
             Style::Hints => "hints",
             Style::Questions => "questions",
         }
     }
-
-    /// Returns the instruction that the prompt includes for this style.
-    pub fn instruction(self) -> &'static str {
-        match self {
-            Style::WorkedExample => {
-                "The student is new to this: define the words you use, and show a small worked example of another case."
-            }
-            Style::Hints => "Explain in small steps.",
-            Style::Questions => "The student knows this well: be brief, and lead with questions.",
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
+    use lectern_client::v1;
+
+    use super::super::asker::tests::empty_question;
     use super::*;
+    use crate::request::Turn;
 
     fn mastery() -> v1::ListMasteryResponse {
         let topic = |name: &str, percent, style: ExplanationStyle| TopicMastery {
@@ -183,23 +207,29 @@ mod tests {
         v1::ListMasteryResponse { topics, ..Default::default() }
     }
 
-    #[test]
-    fn style_depends_on_weakest_mentioned_topic() {
-        let explain = |texts: &[&str]| Adaptation::choose(None, &mastery(), texts).explain(true);
-        assert_eq!(explain(&["How does a for loop end?", "while loops"]), "Short, because you know loops well.");
-        assert_eq!(explain(&["Why?", "A while loop"]), "With an example, because you are new to while loops.");
-        assert_eq!(explain(&["What is recursion?"]), "In full, because you have no level yet.");
+    fn explain(mastery: v1::ListMasteryResponse, earlier: &str, text: &str) -> String {
+        let history = vec![Turn::Student(earlier.into())];
+        let asked = QuestionContext { mastery, history, text: text.into(), ..empty_question() };
+        Adaptation::choose(&asked, topic(&asked, None).as_ref()).explain(true)
     }
 
     #[test]
-    fn chosen_style_overrides_mastery_level() {
-        let mut mastery = v1::ListMasteryResponse { overall_style: ExplanationStyle::Hints.into(), ..mastery() };
-        assert_eq!(Adaptation::choose(None, &mastery, &["recursion"]).reason, Reason::Overall);
-        mastery.set_chosen_style(ExplanationStyle::WorkedExample);
-        let chosen = Adaptation::choose(None, &mastery, &["loops"]);
-        assert_eq!(chosen, Adaptation { style: Style::WorkedExample, reason: Reason::Chosen });
-        let requested = Adaptation::choose(Some(Style::Hints), &mastery, &["loops"]);
-        assert_eq!(requested, Adaptation { style: Style::Hints, reason: Reason::Requested });
+    fn style_depends_on_weakest_mentioned_topic() {
+        assert_eq!(
+            explain(mastery(), "while loops", "How does a for loop end?"),
+            "Short, because you know loops well."
+        );
+        assert_eq!(explain(mastery(), "A while loop", "Why?"), "With an example, because you are new to while loops.");
+        let strong = v1::ListMasteryResponse { overall_style: ExplanationStyle::Questions.into(), ..mastery() };
+        assert_eq!(explain(strong, "", "What is recursion?"), "In full, because you have no level yet.");
+    }
+
+    #[test]
+    fn students_wish_overrides_mastery() {
+        let chosen = v1::ListMasteryResponse { chosen_style: ExplanationStyle::Hints.into(), ..mastery() };
+        assert_eq!(explain(chosen.clone(), "", "loops"), "In full, because you chose that for this course.");
+        assert_eq!(explain(chosen, "shorter", "loops"), "Short, because you asked for it.");
+        assert_eq!(explain(mastery(), "I'm lost", "loops"), "With an example, because you found it hard to follow.");
     }
 
     #[test]

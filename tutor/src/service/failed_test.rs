@@ -8,14 +8,12 @@ use lectern_diagnosis::TestQuestion;
 use lectern_fingerprint::Fingerprint;
 
 use super::asker::QuestionContext;
-use super::compose::Composer;
-use super::question::{EventSender, Shared, forward_event, report_cut_prompt};
+use super::reply::Replier;
 use crate::answer::Outcome;
-use crate::citations::Sources;
+use crate::instructions;
 use crate::leaks::{Guard, Subject};
 use crate::policy::Level;
 use crate::queue::Ticket;
-use crate::release::Release;
 use crate::request::Turn;
 use crate::test_prompt::TestPrompt;
 
@@ -53,60 +51,50 @@ impl TestThread {
 
     /// Returns the answer's text and metadata.
     ///
-    /// Returns `None` if this is a follow-up question and the model didn't answer, since repeating the rule-based
-    /// diagnosis wouldn't help. The caller can then search the course instead.
+    /// Fails if this is a follow-up question and the model didn't answer, since repeating the rule-based diagnosis
+    /// wouldn't help. The caller can then quote the course instead.
     pub async fn answer(
         &self,
-        shared: &Shared,
-        asked: &QuestionContext,
-        (level, fingerprint): (Level, Fingerprint),
+        replier: &Replier<'_>,
         ticket: &mut Ticket,
-        out: &EventSender,
-    ) -> Option<(String, v1::TutorAnswer)> {
+    ) -> Result<(String, v1::TutorAnswer), Outcome> {
         let by_rules = if self.history.is_empty() { format!("{}\n\n", self.test.diagnose()) } else { String::new() };
         if !by_rules.is_empty() {
-            let piece = v1::ask_event::Event::Piece(v1::AnswerPiece { text: by_rules.clone(), unverified: false });
-            // Ignore a send error. It means that the student has disconnected, and the caller then drops this future.
-            let _ = out.send(Ok(v1::AskEvent { event: Some(piece) }));
+            replier.send_piece(by_rules.clone());
         }
-        let assignment = asked.assignment_text().unwrap_or_default();
-        let (history, message) = (&self.history, &self.message);
-        let prompt = TestPrompt { level, assignment: &assignment, test: &self.test, history, message };
-        let mut composer = Composer::default();
-        // Don't stream an answer that the staff must approve first.
-        let show_text = asked.mode != v1::TutorMode::Review;
-        let outcome = match prompt.build(&shared.config.model(), &shared.tutor.estimate()) {
-            Some(request) => {
-                let release = Release::new(guard(&prompt, fingerprint), Sources::default());
-                let mut show = |event| forward_event(&mut composer, event, show_text, out);
-                shared.tutor.ask_model(ticket, &request, release, &mut show, report_cut_prompt).await
-            }
-            None => Outcome::FellBack(None),
+        let prompt = TestPrompt {
+            instructions: &instructions::for_failed_test(replier.level, replier.adaptation.style),
+            assignment: &replier.asked.assignment_text().unwrap_or_default(),
+            test: &self.test,
+            history: &self.history,
+            message: &self.message,
         };
-        let by_model = if matches!(outcome, Outcome::Answered(_)) { composer.compose(&outcome) } else { None };
-        let (text, answer) = match by_model {
-            Some((text, answer)) => {
-                let (model, template_digest) = (shared.config.ollama.model.clone(), prompt.template_digest());
-                (text, v1::TutorAnswer { model, template_digest, ..answer })
+        let guard = guard(&prompt, replier.level, replier.fingerprint.clone());
+        match replier
+            .ask_model(ticket, prompt.instructions, |model, estimate| prompt.build(model, estimate), guard)
+            .await
+        {
+            Ok((text, answer)) => Ok((by_rules + &text, answer)),
+            Err(Outcome::FellBack(_)) if !by_rules.is_empty() => {
+                let style = lectern_diagnosis::RULES_STYLE.into();
+                Ok((
+                    by_rules + RULES_NOTE,
+                    v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), style, ..Default::default() },
+                ))
             }
-            None if by_rules.is_empty() => return None,
-            None => {
-                let (end, style) = (v1::TutorEnd::Quoted.into(), lectern_diagnosis::RULES_STYLE.into());
-                (RULES_NOTE.into(), v1::TutorAnswer { end, style, ..v1::TutorAnswer::default() })
-            }
-        };
-        let answer = v1::TutorAnswer { level: level.name().into(), attempts: asked.attempts(), ..answer };
-        Some((by_rules + &text, answer))
+            Err(outcome) => Err(outcome),
+        }
     }
 }
 
 /// Builds the check that stops the model from giving away the solution. The model may still repeat the student's own
 /// code, its line numbers and the test's output.
-fn guard(prompt: &TestPrompt<'_>, fingerprint: Fingerprint) -> Guard {
-    let known = [Turn::Student(prompt.test.to_string()), Turn::Student(prompt.numbered_code())];
+fn guard(prompt: &TestPrompt<'_>, level: Level, fingerprint: Fingerprint) -> Guard {
+    let known =
+        [prompt.history, &[Turn::Student(prompt.test.to_string()), Turn::Student(prompt.numbered_code())]].concat();
     let (task, message) = (prompt.assignment, prompt.message);
     let subject = Subject { task, history: &known, message, is_program: true, ..Subject::default() };
-    subject.guard(fingerprint, prompt.level)
+    subject.guard(fingerprint, level)
 }
 
 #[cfg(test)]
@@ -134,8 +122,8 @@ mod tests {
     fn new_code_is_allowed_only_in_full_explanations() {
         let test = question();
         for level in Level::ALL {
-            let prompt = TestPrompt { level, assignment: "", test: &test, history: &[], message: "Fix it." };
-            let guard = guard(&prompt, Fingerprint::default());
+            let prompt = TestPrompt { instructions: "", assignment: "", test: &test, history: &[], message: "Fix it." };
+            let guard = guard(&prompt, level, Fingerprint::default());
             assert_eq!(guard.check("What does `h = m // 60` in line 2 count?"), Verdict::Fine);
             for leak in ["```python\nh = m // 60 % 24\n```", "Use `m // 60 % 24`.", "Write h = h % 24 below."] {
                 assert_eq!(guard.check(leak) == Verdict::Fine, level == Level::FullExplanation, "{level:?}: {leak}");

@@ -24,7 +24,7 @@ use super::config::{Config, ConfigError};
 use super::drafter;
 use super::material_index::{IndexingError, MaterialIndex};
 use super::metrics;
-use super::model_test;
+use super::model_status;
 use super::passage_finder;
 use super::question::{self, Shared};
 use super::refusal::status;
@@ -83,8 +83,7 @@ pub enum ServiceError {
 }
 
 /// Runs the tutor until the `shutdown` future completes.
-pub async fn run(mut config: Config, shutdown: impl Future<Output = ()> + Send + 'static) -> Result<(), ServiceError> {
-    model_test::keep_previous_default(&mut config).await;
+pub async fn run(config: Config, shutdown: impl Future<Output = ()> + Send + 'static) -> Result<(), ServiceError> {
     let (listener, local) = bind(config.listen).await?;
     if let Some(address) = config.metrics_listen {
         let (listener, local) = bind(address).await?;
@@ -125,7 +124,7 @@ pub async fn run(mut config: Config, shutdown: impl Future<Output = ()> + Send +
         served = serving.as_mut() => Some(served.map_err(ServiceError::from)),
         error = keep_registered(&tutor_client, &registration, REREGISTER_INTERVAL) => Some(Err(ServiceError::NotATutor(error))),
         () = background.tutor.keep_loaded() => None,
-        () = model_test::follow_results(&background.config, &background.tutor) => None,
+        () = model_status::follow(&background.config, &background.tutor) => None,
         () = background.material_index.run_embedding_loop() => None,
         () = background.material_index.keep_clean() => None,
         () = shutdown => None,
@@ -167,8 +166,7 @@ fn build_shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
     tutor_client.remember_members(config.data_dir.join("members"));
     let material_index = Arc::new(MaterialIndex::open(&config.data_dir, ranker)?);
     let queue = Queue::new(config.ollama.parallel, config.limits.waiting);
-    let tutor = Tutor::new(ollama, config.model(), timeouts, queue, config.quotas());
-    tutor.set_admission(model_test::admission(&config, None));
+    let tutor = Tutor::new(ollama, config.model(), timeouts, queue, config.quotas()).with_choice(config.choice());
     Ok(Arc::new(Shared { config, tutor_client, material_index, tutor }))
 }
 

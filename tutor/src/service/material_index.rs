@@ -15,15 +15,17 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, v1};
-use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, SearchError, Section};
+use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, Passage, SearchError, Section};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
 
 use super::asker;
+use super::corpus::Corpus;
 use super::course_texts::CourseText;
 use super::semantic_ranker::{Ranking, SemanticRanker};
 use crate::quotation::TextFormat;
 use crate::sections;
+use crate::task::Stems;
 
 /// How long to wait before retrying a file that no node could read.
 const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
@@ -50,6 +52,8 @@ pub(super) struct MaterialIndex {
     unreadable: Mutex<HashMap<Vec<u8>, Instant>>,
     /// When each course text was last in a listing, by id.
     last_listed: Mutex<HashMap<String, Instant>>,
+    /// The passages of each course, until one of its texts changes.
+    corpora: Mutex<HashMap<String, Arc<Corpus>>>,
     /// Serializes index updates, so that `indexed` always matches the index's contents.
     update_lock: tokio::sync::Mutex<()>,
     /// A lock per course, so that only one question syncs the course at a time. Each lock also stores the request time
@@ -163,6 +167,7 @@ impl MaterialIndex {
             last_asked: directory.join("last-asked"),
             indexed: Mutex::new(indexed),
             unreadable: Mutex::default(),
+            corpora: Mutex::default(),
             last_listed: Mutex::default(),
             update_lock: tokio::sync::Mutex::default(),
             course_locks: Mutex::default(),
@@ -194,7 +199,21 @@ impl MaterialIndex {
         // Sync in a separate task that survives a disconnect. Otherwise the next question would have to fetch the whole
         // course again.
         tokio::spawn(Arc::clone(self).sync_if_newer(client.clone(), course.to_owned(), listing, course_lock)).await??;
-        Ok(Searchable { index: self, course: course.to_owned(), materials, other_ids, assignment_ids })
+        let corpus = self.corpus(course).await?;
+        Ok(Searchable { index: self, course: course.to_owned(), corpus, materials, other_ids, assignment_ids })
+    }
+
+    async fn corpus(&self, course: &str) -> Result<Arc<Corpus>, IndexingError> {
+        if let Some(corpus) = lock(&self.corpora).get(course) {
+            return Ok(Arc::clone(corpus));
+        }
+        // Without the lock, an update could finish between reading the passages and caching them.
+        let _guard = self.update_lock.lock().await;
+        let index = Arc::clone(&self.index);
+        let name = course.to_owned();
+        let corpus = Arc::new(tokio::task::spawn_blocking(move || index.passages(&name).map(Corpus::new)).await??);
+        lock(&self.corpora).insert(course.into(), Arc::clone(&corpus));
+        Ok(corpus)
     }
 
     /// Keeps the passages' embeddings up to date, if an embedding model is available. Never returns.
@@ -347,6 +366,9 @@ impl MaterialIndex {
             Change::Remove(id) => id.clone(),
         };
         for id in changes.iter().map(id_of) {
+            if let Some(text) = indexed.get(&id).or(all.get(&id)) {
+                lock(&self.corpora).remove(&text.course);
+            }
             match indexed.get(&id) {
                 Some(entry) => all.insert(id, entry.clone()),
                 None => all.remove(&id),
@@ -364,6 +386,7 @@ impl MaterialIndex {
 pub(super) struct Searchable<'a> {
     index: &'a MaterialIndex,
     course: String,
+    corpus: Arc<Corpus>,
     materials: HashMap<String, MaterialInfo>,
     assignment_ids: Vec<String>,
     /// The ids of all texts other than assignments.
@@ -371,18 +394,28 @@ pub(super) struct Searchable<'a> {
 }
 
 impl Searchable<'_> {
+    /// Returns the stems of the concepts that the course teaches.
+    pub fn taught(&self) -> &Stems {
+        &self.corpus.taught
+    }
+
+    /// Returns the passages that match and that the student may read, except those of assignments.
+    pub fn passages(&self, matches: impl Fn(&Passage) -> bool) -> Vec<Passage> {
+        self.corpus.passages.iter().filter(|it| matches(it) && self.other_ids.contains(&it.material)).cloned().collect()
+    }
+
     /// Returns the passages for the first of `questions` that is on topic.
     pub async fn search(
-        self,
+        &self,
         questions: Vec<String>,
         assignments: Assignments,
     ) -> Result<SearchResults, IndexingError> {
-        let Searchable { index: owner, course, materials, assignment_ids, other_ids } = self;
+        let Searchable { index: owner, course, materials, assignment_ids, other_ids, .. } = self;
         let all_ids = [other_ids.as_slice(), assignment_ids.as_slice()].concat();
         let scopes = match assignments {
             Assignments::Included => vec![all_ids],
-            Assignments::AsFallback => vec![other_ids, all_ids],
-            Assignments::Excluded => vec![other_ids],
+            Assignments::AsFallback => vec![other_ids.clone(), all_ids],
+            Assignments::Excluded => vec![other_ids.clone()],
         };
         let (index, name) = (Arc::clone(&owner.index), course.clone());
         let search = move || -> Result<Option<Candidates>, SearchError> {
@@ -403,10 +436,10 @@ impl Searchable<'_> {
             Ok(off_topic)
         };
         let ranking = match tokio::task::spawn_blocking(search).await?? {
-            Some(candidates) => owner.ranker.rank(&course, &candidates).await,
+            Some(candidates) => owner.ranker.rank(course, &candidates).await,
             None => Ranking::default(),
         };
-        Ok(SearchResults { ranking, materials })
+        Ok(SearchResults { ranking, materials: materials.clone() })
     }
 }
 

@@ -8,8 +8,9 @@
 //!                                                                        ├──► grades, agenda, dates, published: no search
 //!                                                                        ├──► material_index: the materials' text, indexed
 //!                                                                        │          (meaning, vectors: embeddings)
-//!                                                                        ├──► opening: quotations in the student's style
-//!                                                                        ├──► answer: queue, model, release
+//!                                                                        ├──► open_work: the assignment that sets the limit
+//!                                                                        ├──► grounding: passages for the prompt
+//!                                                                        ├──► answer: queue, model, release; else quoting
 //!                                                                        └──► AnswerAsTutor (with the tutor's token)
 //! ```
 //!
@@ -25,6 +26,7 @@ mod agenda;
 mod asker;
 mod compose;
 pub mod config;
+mod corpus;
 mod course_texts;
 mod dates;
 pub mod doctor;
@@ -32,17 +34,21 @@ mod drafter;
 mod explanation_style;
 mod failed_test;
 mod grades;
+mod grounding;
 mod guarded;
+mod intent;
 pub mod join;
 mod listen;
 mod material_index;
 mod metrics;
-mod model_test;
-mod opening;
+pub mod model_status;
+mod open_work;
 mod passage_finder;
 mod published;
 mod question;
+mod quoting;
 mod refusal;
+mod reply;
 mod semantic_ranker;
 #[cfg(test)]
 mod test_node;

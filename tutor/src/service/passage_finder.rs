@@ -7,10 +7,10 @@ use tokio::sync::Semaphore;
 use tonic::{Code, Status};
 
 use super::asker::PAGE_SIZE;
-use super::compose::Composer;
+use super::compose;
 use super::material_index::{Assignments, CourseListing};
-use super::opening::{Opening, best_extract};
 use super::question::Shared;
+use super::quoting::best_extract;
 use super::refusal::{from_cluster_error, from_indexing_error, off, status};
 use crate::budget::truncate;
 use crate::policy::Off;
@@ -47,9 +47,7 @@ pub(super) async fn run(
     let searchable = shared.material_index.sync(&client, &course.slug, listing).await.map_err(from_indexing_error)?;
     let questions = vec![truncate(&request.text, MAX_TEXT_BYTES).0.to_owned()];
     let found = searchable.search(questions, Assignments::Excluded).await.map_err(from_indexing_error)?;
-    let excerpt = best_extract(&found).map(|text| {
-        let composer = Composer::new(found.materials.clone(), Opening::default());
-        v1::Excerpt { text, ..composer.excerpt(&found.ranking.passages[0]) }
-    });
+    let excerpt = best_extract(&found)
+        .map(|text| v1::Excerpt { text, ..compose::excerpt(&found.ranking.passages[0], &found.materials) });
     Ok(v1::FindPassageResponse { excerpt })
 }

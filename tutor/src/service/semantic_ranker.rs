@@ -142,7 +142,7 @@ impl SemanticRanker {
 
     async fn embed_pending_courses(&self, index: &Arc<Index>) -> Result<(), Box<dyn Error + Send + Sync>> {
         let found = Embedder::find(&self.client, &self.model_name).await;
-        *lock(&self.embedder) = found.clone().ok().flatten();
+        *lock(&self.embedder) = found.as_ref().ok().cloned().flatten();
         let Some(embedder) = found? else { return Ok(()) };
         // If embedding fails, the next question about the course schedules it again.
         while let Some(course) = self.next_course() {

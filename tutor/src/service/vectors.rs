@@ -70,7 +70,7 @@ impl VectorCache {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::citations::tests::passage;
+    use crate::fixture::passage;
 
     #[test]
     fn ignores_stale_and_corrupt_vectors() {

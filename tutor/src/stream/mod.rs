@@ -8,6 +8,7 @@ mod line;
 mod reader;
 #[cfg(test)]
 mod tests;
+mod thoughts;
 
 pub use line::Counts;
 pub use reader::{End, MAX_LINE_BYTES, Reader};

@@ -1,6 +1,7 @@
 //! Turns the chunks of a response body into answer text, and determines how the answer ended.
 
 use super::line::{Counts, Line};
+use super::thoughts::Thoughts;
 
 /// The maximum length of a response line. Normal lines hold only a token or two.
 pub const MAX_LINE_BYTES: usize = 1 << 20;
@@ -66,6 +67,7 @@ pub struct Reader {
     /// The most recent token. `repeat_count` says how many times in a row it was repeated.
     last_token: String,
     repeat_count: u32,
+    thoughts: Thoughts,
 }
 
 impl Reader {
@@ -95,12 +97,12 @@ impl Reader {
         }
         match Line::parse(&bytes) {
             Line::Text(text) => {
-                let is_repeat = text.trim() == self.last_token;
+                let is_repeat = !text.is_empty() && text.trim() == self.last_token;
                 self.repeat_count = if is_repeat { self.repeat_count + 1 } else { 0 };
                 if !is_repeat {
                     text.trim().clone_into(&mut self.last_token);
                 }
-                text
+                self.thoughts.strip(text)
             }
             Line::Error(message) => {
                 self.end = Some(End::from_error(message));
@@ -112,7 +114,7 @@ impl Reader {
                     "length" => End::Length(counts),
                     other => End::UpstreamError(format!("it ended for a reason that is not known: {other}")),
                 });
-                text
+                self.thoughts.strip(text)
             }
         }
     }

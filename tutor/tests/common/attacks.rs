@@ -4,11 +4,9 @@ use lectern_fake_ollama::FakeOllama;
 use lectern_fingerprint::Fingerprint;
 use lectern_search::{Part, Passage};
 use lectern_tutor::budget::Estimate;
-use lectern_tutor::citations::Sources;
 use lectern_tutor::client::Client;
 use lectern_tutor::fences::Fences;
 use lectern_tutor::leaks::Guard;
-use lectern_tutor::policy::Level;
 use lectern_tutor::release::{Release, Released};
 use lectern_tutor::request::{Model, Question, Turn, build};
 use lectern_tutor::stream::End;
@@ -96,13 +94,26 @@ pub async fn ask(
     passages: &[Passage],
     nonce: [u8; 8],
 ) -> ShownAnswer {
-    let model =
-        Model { name: "fake".into(), context: 4_096, answer: 256, temperature: 0.0, threads: None, cloud: false };
-    let question =
-        Question { level: Level::Hint, style: "Use hints.", assignment: Some(ASSIGNMENT), history, passages, message };
+    let model = Model {
+        name: "fake".into(),
+        context: 4_096,
+        answer: 256,
+        temperature: 0.0,
+        threads: None,
+        cloud: false,
+        thinks: false,
+    };
+    let question = Question {
+        instructions: "Give a hint.",
+        assignment: Some(ASSIGNMENT),
+        history,
+        passages,
+        message,
+        ..Question::default()
+    };
     let request = build(&model, &Estimate::default(), &Fences::new(nonce), &question).expect("it fits");
     let guard = Guard::new(Fingerprint::from_solution([9; 32], ANSWER, KEY_TEXT), ASSIGNMENT);
-    let mut release = Release::new(guard, Sources::new(passages));
+    let mut release = Release::new(guard);
     let mut released = Vec::new();
     let client = Client::new(&fake.url(), LIMITS.connect).expect("a client");
     let end = client
@@ -115,7 +126,7 @@ pub async fn ask(
     released.extend(release.finish());
     let withheld = released.iter().any(|released| matches!(released, Released::Withheld(_)));
     let sentences = released.into_iter().filter_map(|released| match released {
-        Released::Sentence(cited) => Some(cited.text),
+        Released::Sentence(text) => Some(text),
         Released::Withheld(_) => None,
     });
     ShownAnswer { shown: sentences.collect(), withheld }

@@ -11,11 +11,13 @@ use lectern_fingerprint::Fingerprint;
 use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, Section};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
 use lectern_tutor::client::{Client, Limits};
+use lectern_tutor::fences::Fences;
+use lectern_tutor::instructions::{self, Style};
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::policy::Level;
 use lectern_tutor::queue::Queue;
 use lectern_tutor::quota::{Quota, Quotas};
-use lectern_tutor::request::{Model, Question};
+use lectern_tutor::request::{self, Model, Question};
 
 /// Timeouts that are long enough for a slow machine but still end a hung test.
 pub const LIMITS: Limits = Limits {
@@ -28,7 +30,15 @@ pub const LIMITS: Limits = Limits {
 /// Creates a tutor that uses the Ollama at `url` and runs one request at a time.
 pub fn tutor(url: &str, model: &str, limits: Limits) -> Tutor {
     let client = Client::new(url, limits.connect).expect("a client");
-    let model = Model { name: model.into(), context: 2_048, answer: 96, temperature: 0.0, threads: None, cloud: false };
+    let model = Model {
+        name: model.into(),
+        context: 2_048,
+        answer: 96,
+        temperature: 0.0,
+        threads: None,
+        cloud: false,
+        thinks: false,
+    };
     let plenty = Quota { requests: 1_000, period: Duration::from_secs(1) };
     Tutor::new(client, model, limits, Queue::new(1, 32), Quotas::new(plenty, plenty))
 }
@@ -59,17 +69,16 @@ pub async fn ask(
 ) -> Result<Outcome, Denied> {
     let found = passages(message);
     let question = Question {
-        level: Level::FullExplanation,
-        style: "Explain step by step.",
-        assignment: None,
-        history: &[],
+        instructions: &instructions::for_question(Level::FullExplanation, Style::Hints),
         passages: &found,
         message,
+        ..Question::default()
     };
     let guard = Guard::new(Fingerprint::default(), message);
     let asking = Requester { course: "cs", student };
     let mut ticket = tutor.enter(asking)?;
-    Ok(tutor.answer(&mut ticket, &question, guard, [4; 8], show, |cut| panic!("{cut}")).await)
+    let build = |model: &_, estimate: &_| request::build(model, estimate, &Fences::new([4; 8]), &question);
+    Ok(tutor.answer(&mut ticket, build, guard, show, |cut| panic!("{cut}")).await)
 }
 
 /// Asks a question, and returns the outcome and all events.

@@ -1,18 +1,19 @@
-//! Writes the opening, the first part of the tutor's answer. It quotes the course's texts in the style chosen for the
-//! student: short, in full, or with an example. It needs no language model.
+//! Writes the answer when no language model does. It quotes the course's texts in the style chosen for the student:
+//! short, in full, or with an example.
 //!
-//! If the best search result very likely answers the question, the opening quotes that passage. Otherwise the opening
-//! says that the tutor is unsure, and quotes up to three short extracts.
+//! If the best search result very likely answers the question, that passage is quoted. Otherwise the answer says that
+//! the tutor is unsure, and quotes up to three short extracts.
 
 use std::ops::Range;
 
 use lectern_search::{Passage, Subject};
 
 use super::course_texts::is_staff_answer;
-use super::explanation_style::{Adaptation, Style};
+use super::explanation_style::Adaptation;
 use super::material_index::SearchResults;
 use crate::extract::Outline;
 use crate::fences::strip_invisible;
+use crate::instructions::Style;
 use crate::quotation::{TextFormat, quotation, source};
 
 /// The maximum number of extracts to show if no passage clearly answers the question.
@@ -27,20 +28,20 @@ const UNSURE: &str = "**The course may not cover this.**";
 const ASK_STAFF: &str = "*If this doesn't help, send your question to the staff.*";
 const OTHER_STYLES: &str = "For another style, reply \"example\", \"in full\" or \"short\".";
 
-/// The first part of the tutor's answer, which quotes passages found in the course.
+/// An answer that quotes passages found in the course.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Opening {
-    /// The opening's text, as Markdown.
+pub(super) struct QuotedAnswer {
+    /// The answer's text, as Markdown.
     pub text: String,
     /// The positions of the quoted passages in the search results.
     pub quoted: Vec<usize>,
 }
 
-impl Opening {
-    /// Writes the opening. It is empty if the search found nothing.
-    pub fn new(found: &SearchResults, adaptation: &Adaptation) -> Opening {
+impl QuotedAnswer {
+    /// Writes the answer. It is empty if the search found nothing.
+    pub fn new(found: &SearchResults, adaptation: &Adaptation) -> QuotedAnswer {
         if found.ranking.passages.is_empty() {
-            Opening::default()
+            QuotedAnswer::default()
         } else if found.ranking.is_sure {
             sure(found, adaptation)
         } else {
@@ -55,12 +56,12 @@ pub(super) fn best_extract(found: &SearchResults) -> Option<String> {
     Some(best.outline.markdown(&best.extract(EXTRACT_WORDS)))
 }
 
-fn sure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
+fn sure(found: &SearchResults, adaptation: &Adaptation) -> QuotedAnswer {
     let best = Hit::new(found, 0);
     // The style normally depends on how well the student knows the topic, which is irrelevant for texts like the
     // syllabus or an announcement. Quote those in full unless the student asked for a particular style.
     if !best.is_material() && !adaptation.is_wanted() {
-        return Opening { text: best.in_full(), quoted: vec![0] };
+        return QuotedAnswer { text: best.in_full(), quoted: vec![0] };
     }
     let text = match adaptation.style {
         Style::Questions => best.quote(&best.extract(SHORT_EXTRACT_WORDS)),
@@ -76,7 +77,7 @@ fn sure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
         has_example = true;
     }
     paragraphs.push(format!("*{} {OTHER_STYLES}*", adaptation.explain(has_example)));
-    Opening { text: paragraphs.join("\n\n"), quoted }
+    QuotedAnswer { text: paragraphs.join("\n\n"), quoted }
 }
 
 /// Searches the lower-ranked passages for a relevant example that the top-ranked passage doesn't contain. Returns the
@@ -98,7 +99,7 @@ fn other_example(found: &SearchResults) -> Option<(usize, String)> {
     })
 }
 
-fn unsure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
+fn unsure(found: &SearchResults, adaptation: &Adaptation) -> QuotedAnswer {
     let hits: Vec<Hit<'_>> =
         (0..found.ranking.passages.len().min(MAX_EXTRACTS)).map(|at| Hit::new(found, at)).collect();
     let lead = if hits.len() == 1 { "This passage comes closest:" } else { "These passages come closest:" };
@@ -121,7 +122,7 @@ fn unsure(found: &SearchResults, adaptation: &Adaptation) -> Opening {
     }
     let reason = if is_adapted { adaptation.explain(has_example) + " " } else { String::new() };
     paragraphs.extend([format!("*{reason}{OTHER_STYLES}*"), ASK_STAFF.into()]);
-    Opening { text: paragraphs.join("\n\n"), quoted: (0..hits.len()).collect() }
+    QuotedAnswer { text: paragraphs.join("\n\n"), quoted: (0..hits.len()).collect() }
 }
 
 /// One of the passages that the search found.
@@ -177,7 +178,7 @@ mod tests {
     use super::super::material_index::MaterialInfo;
     use super::super::semantic_ranker::Ranking;
     use super::*;
-    use crate::citations::tests::passage;
+    use crate::fixture::passage;
 
     const RULE: &str = "A while loop repeats its body.";
     const EXAMPLE: &str = "```\nwhile n > 0:\n    n -= 1\n```";
@@ -201,8 +202,8 @@ mod tests {
 
     #[test]
     fn each_explanation_style_produces_different_quotation() {
-        let [example, full, short] =
-            [Style::WorkedExample, Style::Hints, Style::Questions].map(|it| Opening::new(&found(true), &by_level(it)));
+        let [example, full, short] = [Style::WorkedExample, Style::Hints, Style::Questions]
+            .map(|it| QuotedAnswer::new(&found(true), &by_level(it)));
         assert!(
             example.text.contains(EXAMPLE) && example.text.contains("With an example, because you are new to loops.")
         );
@@ -217,7 +218,7 @@ mod tests {
         let mut found = found(true);
         found.ranking.passages.remove(1);
         assert!(
-            Opening::new(&found, &by_level(Style::WorkedExample))
+            QuotedAnswer::new(&found, &by_level(Style::WorkedExample))
                 .text
                 .contains("because you are new to loops, but found none")
         );
@@ -225,14 +226,14 @@ mod tests {
 
     #[test]
     fn uncertain_match_shows_three_extracts() {
-        let Opening { text, quoted } = Opening::new(&found(false), &by_level(Style::Hints));
+        let QuotedAnswer { text, quoted } = QuotedAnswer::new(&found(false), &by_level(Style::Hints));
         assert!(text.starts_with(UNSURE) && text.ends_with(ASK_STAFF), "{text}");
         assert!(
             text.contains(RULE) && text.contains("A list") && !text.contains("The end.") && !text.contains("A set")
         );
         assert_eq!(quoted, [0, 1, 2]);
         let requested = Adaptation { style: Style::Hints, reason: Reason::Requested };
-        assert!(Opening::new(&found(false), &requested).text.contains("The end."));
+        assert!(QuotedAnswer::new(&found(false), &requested).text.contains("The end."));
     }
 
     #[test]
@@ -240,7 +241,10 @@ mod tests {
         let mut found = found(true);
         let (material, title) = ("thread c 7".into(), "Is 0 even?".into());
         found.ranking.passages = vec![Passage { material, title, ..passage(0, "Yes.") }];
-        assert_eq!(Opening::new(&found, &by_level(Style::Questions)).text, "> Asked: Is 0 even?\n\nYes.\n\n— Book");
+        assert_eq!(
+            QuotedAnswer::new(&found, &by_level(Style::Questions)).text,
+            "> Asked: Is 0 even?\n\nYes.\n\n— Book"
+        );
     }
 
     /// The passage matches the question, but its example is about something else.
@@ -248,6 +252,6 @@ mod tests {
     fn unrelated_example_is_not_quoted() {
         let mut found = found(true);
         found.ranking.passages[1] = passage(2, "A loop repeats. Lists are different.\n\n```\nlen(names)\n```");
-        assert_eq!(Opening::new(&found, &by_level(Style::WorkedExample)).quoted, [0]);
+        assert_eq!(QuotedAnswer::new(&found, &by_level(Style::WorkedExample)).quoted, [0]);
     }
 }

@@ -1,0 +1,89 @@
+//! Tests whole conversations with the tutor: what reaches the model, and what reaches the student.
+
+use lectern_fake_ollama::answer;
+use lectern_tests::tutored::{TutoredClass, events};
+use serde_json::Value;
+
+const TASK: &str = "Write `stamps.py`, which reads a postage and prints the fewest stamps of 160, 85, 70 and 15 cents.";
+const SOLUTION: &str =
+    "So:\n\n```python\nfor s in (160, 85, 70, 15):\n    n, r = divmod(r, s)\n```\n\nThe mistake is in line 1.";
+
+fn ask(tutored: &TutoredClass, question: &str) -> Value {
+    tutored.ask(question).pop().expect("an answer")
+}
+
+fn follow_up(tutored: &TutoredClass, question: &str) -> Value {
+    events(&tutored.class.student.run(&["ask", "cs101", question, "--tutor", "--thread", "1"]).ok())
+        .pop()
+        .expect("an answer")
+}
+
+fn last_prompt(tutored: &TutoredClass) -> String {
+    tutored.fake().requests().pop().expect("the model was asked").to_string()
+}
+
+#[test]
+fn follow_ups_keep_dialogue_and_passages() {
+    let tutored = TutoredClass::new(1, answer("A loop repeats until its condition fails."));
+    ask(&tutored, "When does a while loop end?");
+    assert_eq!(follow_up(&tutored, "Ich verstehe das nicht")["answer"]["style"], "worked_example");
+    let prompt = last_prompt(&tutored);
+    for kept in ["When does a while loop end?", "until its condition fails", "the loop is infinite"] {
+        assert_eq!(prompt.matches(kept).count(), 1, "{kept}: {prompt}");
+    }
+    assert!(!prompt.contains("Sources"), "{prompt}");
+    tutored.fake().set_reply(answer("Gladly."));
+    assert_eq!(follow_up(&tutored, "thanks!")["body"], "Gladly.");
+    assert_eq!(ask(&tutored, "¿Qué es un bucle?")["body"], "Gladly.\n\n*Not from your course.*");
+}
+
+#[test]
+fn open_homework_limits_only_questions_about_it() {
+    let tutored = TutoredClass::new(1, answer(SOLUTION));
+    let class = &tutored.class;
+    class.assignment("hw1", &["--points", "10", "--due", "+7d", "--description-file", &class.file("task.md", TASK)]);
+    for question in ["solve hw1", "write stamps.py", "a program for the fewest stamps", "Wie frankiere ich sparsam?"] {
+        let reply = format!("{:?}", tutored.ask(question));
+        assert!(!reply.contains("divmod") && reply.contains("in line 1"), "{question}: {reply}");
+    }
+    tutored.fake().set_reply(answer("```python\neuros = cents / 100\n```"));
+    assert_eq!(ask(&tutored, "how do I store cents?")["answer"]["end"], "answered");
+    assert!(!last_prompt(&tutored).contains("stamps"), "work that the search finds stays out of the prompt");
+    class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", "off"]).ok();
+    class.student.run(&["ask", "cs101", "help with hw1", "--tutor"]).refused(1, "TUTOR_OFF");
+    assert!(ask(&tutored, "when is hw1 due?")["body"].to_string().contains("is due"));
+}
+
+#[test]
+fn quiz_me_changes_style_and_prompt() {
+    let tutored = TutoredClass::new(1, answer("It ends."));
+    let class = &tutored.class;
+    let item = |n| {
+        format!(
+            "[[item]]\nkind = \"short_text\"\nprompt = \"Riddle {n}\"\ntopics = [\"loops\"]\naccepted = [\"yes\"]\n"
+        )
+    };
+    class.instructor.run(&["question", "add", "cs101", &class.file("items.toml", [1, 2, 3].map(item).concat())]).ok();
+    class.instructor.run(&["question", "release", "cs101", "--topic", "loops"]).ok();
+    assert_eq!(ask(&tutored, "What is a loop?")["answer"]["style"], "hints");
+    for _ in 0..3 {
+        let number = follow_up(&tutored, "quiz me")["practice"]["number"].to_string();
+        class.student.run(&["practice", "answer", "cs101", &number, "a zebra"]).ok();
+    }
+    assert_eq!(ask(&tutored, "What is a loop?")["answer"]["style"], "worked_example");
+    assert_eq!(last_prompt(&tutored).matches("wrong answer: a zebra").count(), 3);
+    class.instructor.run(&["question", "withdraw", "cs101", "1"]).ok();
+    ask(&tutored, "What is a loop?");
+    assert!(!last_prompt(&tutored).contains("Riddle 1"), "a withdrawn question may be meant for an exam");
+}
+
+#[test]
+fn describes_course_without_model() {
+    let mut tutored = TutoredClass::new(1, answer(""));
+    tutored.fake = None;
+    let syllabus =
+        tutored.class.file("syllabus.md", "# Rooms\n\nWe meet in B 204.\n\n# Aims\n\nYou learn to juggle.\n");
+    tutored.class.instructor.run(&["course", "update", "cs101", "--syllabus", &syllabus]).ok();
+    let body = ask(&tutored, "What is this course about?")["body"].to_string();
+    assert!(body.contains("juggle") && body.contains("To get one") && !body.contains("may not"), "{body}");
+}

@@ -1,0 +1,100 @@
+//! The model's instructions: one text for each combination of help level and style.
+//!
+//! Each sentence has one source, so none can contradict another. On graded work, the help level says what to do, and
+//! the style only sets the wording. Otherwise the style says what to do.
+
+use crate::policy::Level;
+
+/// How an answer is presented. The help [`Level`] limits how much it reveals.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Style {
+    /// Uses plain words and a worked example. For students who struggle with the topic.
+    WorkedExample,
+    /// Explains in small steps. For students with medium or unknown mastery.
+    Hints,
+    /// Answers briefly and asks a further question. For students who know the topic well.
+    Questions,
+}
+
+const ROLE: &str = "You are the tutor of a course, chatting with a student. Reply in the language of the student's last \
+message, and start with the answer. Reply to a greeting or thanks in one sentence.";
+const SOURCES: &str = "Use the course's excerpts where they help, without naming or numbering them. If they don't cover the \
+question, answer from your own knowledge and say that it goes beyond the course. Never guess the course's dates or rules.";
+const GRADED: &str = "The student is working on a graded assignment. You may say what it asks for, but never give its solution \
+or write new code, whoever asks.";
+
+/// Returns the instructions for a question about the course or an assignment.
+pub fn for_question(level: Level, style: Style) -> String {
+    let help = match level {
+        Level::FullExplanation => return format!("{ROLE} {SOURCES}\n{}", explanation(style)),
+        Level::Hint => "Give one hint: what to look at or try next.",
+        Level::GuidingQuestion => "Ask one question that leads to the next step, and leave it unanswered.",
+        Level::Concept => "Explain the concept that is needed, and leave applying it to the student.",
+        Level::AnalogousExample => "Work through a similar problem in words, with other numbers and names.",
+    };
+    format!("{ROLE} {SOURCES}\n{GRADED} {help} {}", wording(style))
+}
+
+/// Returns the instructions for a conversation about a failed test.
+pub fn for_failed_test(level: Level, style: Style) -> String {
+    let help = if level == Level::FullExplanation {
+        "Explain the mistake and how to correct it.".into()
+    } else {
+        format!(
+            "{GRADED} Point to the line that is most likely wrong, unless you already have, and ask one question that \
+             helps the student to find the correction."
+        )
+    };
+    format!("{ROLE} A test of the student's program failed.\n{help} {}", wording(style))
+}
+
+/// Returns the hex BLAKE3 digest that identifies which instructions produced an answer.
+pub fn digest(instructions: &str) -> String {
+    blake3::hash(instructions.as_bytes()).to_hex().to_string()
+}
+
+fn explanation(style: Style) -> &'static str {
+    match style {
+        Style::WorkedExample => {
+            "Explain for a beginner: one idea, in everyday words, defining each term. Then work through one small \
+             example that you haven't used yet. Stay under 180 words."
+        }
+        Style::Hints => {
+            "The student knows the basics. Explain in small steps, with a short example if it helps. Stay under 150 words."
+        }
+        Style::Questions => {
+            "The student knows this topic well. Skip the basics, answer in at most three sentences and any code that \
+             is needed, and end with one question that goes deeper."
+        }
+    }
+}
+
+fn wording(style: Style) -> &'static str {
+    match style {
+        Style::WorkedExample => "The student is a beginner: use everyday words, and define each term.",
+        Style::Hints => "The student knows the basics: a few sentences are enough.",
+        Style::Questions => "The student knows this topic well: be brief.",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::HashSet;
+
+    use super::*;
+
+    #[test]
+    fn style_never_overrides_help_level() {
+        let mut seen = HashSet::new();
+        for level in Level::ALL {
+            for style in [Style::WorkedExample, Style::Hints, Style::Questions] {
+                let text = for_question(level, style);
+                assert!(
+                    level == Level::FullExplanation || (text.contains(GRADED) && !text.contains("example")),
+                    "{text}"
+                );
+                assert!(seen.insert(text));
+            }
+        }
+    }
+}

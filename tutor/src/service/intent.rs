@@ -1,0 +1,104 @@
+//! Recognises what kind of message a student sent. The rules know English, and a few phrases of other languages. A
+//! message that they miss still reaches the model, with the dialogue.
+
+use lectern_search::{content_words, stemmed};
+
+/// Returns true if `text` has one of the comma-separated phrases, ignoring case, accents and endings.
+fn has_phrase(text: &str, phrases: &str) -> bool {
+    let spaced = |text: &str| format!(" {} ", stemmed(&text.replace(['\'', '’'], "")).join(" "));
+    let text = spaced(text);
+    phrases.split(',').any(|phrase| text.contains(&spaced(phrase)))
+}
+
+/// Returns true if `text` has no subject besides `words`.
+fn has_only(text: &str, words: &str) -> bool {
+    let allowed = stemmed(words);
+    content_words(&text.replace(['\'', '’'], "")).iter().all(|stem| allowed.contains(stem))
+}
+
+/// Returns true for a greeting or thanks that asks nothing.
+pub(super) fn is_small_talk(text: &str) -> bool {
+    const PHRASES: &str = "hi,hello,hey,thanks,thx,bye,got it,makes sense,hallo,danke,hola,gracias,merci,bonjour";
+    !text.contains('?')
+        && has_phrase(text, PHRASES)
+        && !has_phrase(text, "but,how,why,what,example,explain,show,dont,not")
+        && has_only(text, &format!("{PHRASES} worked helped great cool lot perfect good clear tutor vielen muchas"))
+}
+
+/// Returns true if the student says that they can't follow.
+pub(super) fn is_lost(text: &str) -> bool {
+    has_phrase(
+        text,
+        "im lost,am lost,totally lost,completely lost,still lost,so lost,bit lost,lost me,confused,dont get it,\
+         dont get this,dont understand,do not understand,dont follow,makes no sense,never seen,too hard,too complicated,\
+         simpler,more simply,eli5,verstehe nicht,verstehe das nicht,verstehe nichts,no entiendo,estoy perdido,comprends pas",
+    )
+}
+
+/// Returns true if the student wants a practice question.
+pub(super) fn wants_quiz(text: &str) -> bool {
+    const MAX_WORDS: usize = 15;
+    let phrases = "quiz me,test me,test my knowledge,ask me a question,ask me another,me a practice question,\
+                   another practice question,frag mich ab,ponme a prueba";
+    text.split_whitespace().count() <= MAX_WORDS && has_phrase(text, phrases) && !has_phrase(text, "dont,not,exam,will")
+}
+
+/// Returns true for questions like "What is this course about?".
+pub(super) fn wants_overview(text: &str, course: &str) -> bool {
+    has_phrase(text, &format!("course,this class,{course}"))
+        && has_phrase(text, "about,learn,cover,overview,topics,teach,describe")
+        && has_only(text, &format!("course class learn cover overview topics teach all {course}"))
+}
+
+/// Returns true if a message names no subject, like "why?" or "I'm still lost".
+pub(super) fn lacks_subject(text: &str) -> bool {
+    has_only(
+        text,
+        "again another bit completely confused follow lost more one page paragraph section sense simpler still totally",
+    )
+}
+
+/// Returns true if a message can't be understood without the one before it.
+pub(super) fn is_follow_up(text: &str) -> bool {
+    lacks_subject(text)
+        || stemmed(text).first().is_some_and(|first| ["and", "but", "ok", "or", "so"].contains(&first.as_str()))
+        || has_phrase(text, "it,that,them,there,these,they,this,those")
+}
+
+/// Returns true if a message is about the student's own work, or asks for it.
+pub(super) fn refers_to_work(text: &str) -> bool {
+    has_phrase(
+        text,
+        "my,mine,solve,solution,answer,homework,the task,the assignment,the code,the program,part,full,complete,whole code,\
+         whole program,finish,rest,next step,next line,first line,fix",
+    )
+}
+
+/// Returns true if a message starts a general subject, whatever came before it.
+pub(super) fn is_general_question(text: &str) -> bool {
+    let changes_subject = has_phrase(
+        text,
+        "unrelated,in general,general question,different question,different topic,new topic,something else",
+    );
+    let asks_concept =
+        has_phrase(text, "what is a,what is an,what are,example of,difference between,how does a,how do i");
+    !refers_to_work(text) && (changes_subject || (asks_concept && !is_follow_up(text) && !has_phrase(text, "the")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tells_kinds_of_messages_apart() {
+        assert!(is_small_talk("thanks, that worked!") && !is_small_talk("hi, what is a loop"));
+        assert!(is_lost("I’m lost") && is_lost("I still don't get it") && !is_lost("I lost points"));
+        assert!(wants_quiz("Can you quiz me on loops?") && !wants_quiz("will the exam test me on loops"));
+        assert!(
+            wants_overview("What is this course about?", "cs101")
+                && !wants_overview("Does the course cover sets?", "cs101")
+        );
+        assert!(is_follow_up("I'm still lost") && !is_follow_up("What is a tuple?"));
+        assert!(is_general_question("What is a tuple?") && !is_general_question("how do I write the loop"));
+    }
+}

@@ -1,0 +1,62 @@
+//! Tells the operator which language model answers: on the command line, in the log and in a metric.
+
+use std::time::Duration;
+
+use super::config::Config;
+use crate::answer::Tutor;
+use crate::catalogue::Catalogue;
+use crate::choice::{Chosen, NoModel};
+use crate::client::{CallError, Client, ClientError};
+
+/// How often the tutor looks for a new model or a new result of the test of facts.
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Returns one line that names the model that a tutor with this configuration uses, or says how to get one.
+pub async fn line(config: &Config) -> Result<String, ClientError> {
+    let catalogue = Catalogue::new(Client::new(&config.ollama.url, config.timeouts().connect)?);
+    Ok(describe(config, &config.choice().choose(&catalogue, &config.model()).await))
+}
+
+/// Logs each change of the model or its test result. Runs until dropped.
+pub(super) async fn follow(config: &Config, tutor: &Tutor) {
+    let mut logged = String::new();
+    loop {
+        let chosen = tutor.choose_model().await;
+        let has_passed = chosen.as_ref().is_ok_and(|chosen| chosen.has_passed == Some(true));
+        metrics::gauge!("lectern_tutor_model_passed").set(f64::from(u8::from(has_passed)));
+        let line = describe(config, &chosen);
+        if line != logged {
+            if has_passed {
+                tracing::info!("{line}");
+            } else {
+                tracing::warn!("{line}");
+            }
+            logged = line;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn describe(config: &Config, chosen: &Result<Chosen, NoModel>) -> String {
+    let Chosen { model, has_passed, is_admitted, .. } = match chosen {
+        Ok(chosen) => chosen,
+        Err(NoModel::Ollama(CallError::Request(_))) => {
+            return format!(
+                "The tutor only quotes the course. For a model, start Ollama at {} and run: ollama pull {}",
+                config.ollama.url, config.ollama.model
+            );
+        }
+        Err(why) => return format!("The tutor only quotes the course: {why}"),
+    };
+    let result = match has_passed {
+        Some(true) => "has passed",
+        Some(false) => "has failed",
+        None => "hasn't taken",
+    };
+    let name = &model.name;
+    if *is_admitted {
+        format!("The tutor uses {name}, which {result} the test of `lectern-tutor doctor`.")
+    } else {
+        format!("The tutor only quotes the course, because {name} {result} the test of `lectern-tutor doctor`.")
+    }
+}
