@@ -8,6 +8,49 @@ use lectern_tui_kit::action::{
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
+/// Moves the focus into and out of the chat with the tutor.
+pub const CHAT: Action = Action::new(
+    "chat",
+    &["ctrl-g"],
+    "tutor",
+    "Chat with the tutor beside any screen. Press it again to return to the screen.",
+)
+.in_bar()
+.in_text();
+/// Sends the typed line.
+pub const CHAT_SEND: Action =
+    Action::new("send", &["enter"], "send", "Send your message. With an empty line, ask again after an error.")
+        .in_bar()
+        .in_text();
+/// Opens the sources of the last answer, one per key press.
+pub const CHAT_SOURCE: Action =
+    Action::new("source", &["ctrl-o"], "source", "Open the answer's source. Press it again for the next one.")
+        .in_bar()
+        .in_text();
+/// Hands the chat over to the staff.
+pub const CHAT_PERSON: Action =
+    Action::new("person", &["ctrl-t"], "ask a person", "Send this chat to the course's staff.").in_bar().in_text();
+/// Starts a new chat.
+pub const CHAT_NEW: Action =
+    Action::new("new", &["ctrl-n"], "new", "Start a new chat. The old one stays in the course's threads.")
+        .in_bar()
+        .in_text();
+/// Switches the chat to the student's next course.
+pub const CHAT_COURSE: Action =
+    Action::new("course", &["tab"], "course", "Ask about your next course.").in_bar().in_text();
+/// Scrolls the chat up.
+pub const CHAT_UP: Action = Action::new("earlier", &["pageup"], "earlier", "Scroll up by a page.").in_text();
+/// Scrolls the chat down.
+pub const CHAT_DOWN: Action = Action::new("later", &["pagedown"], "later", "Scroll down by a page.").in_text();
+const TUTOR_KEY: Group = Group { name: "tutor", title: "The tutor", actions: &[CHAT] };
+const CHATTING: Group = Group {
+    name: "chat",
+    title: "In the chat",
+    actions: &[CHAT_SEND, CHAT_SOURCE, CHAT_PERSON, CHAT_NEW, CHAT_COURSE, CHAT_UP, CHAT_DOWN],
+};
+/// The scope of the chat with the tutor.
+pub const CHAT_SCOPE: Scope = Scope { name: "chat", title: "Chat", groups: &[&CHATTING, &TUTOR_KEY, &EDITING] };
+
 /// Moves to the next section of the home screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");
 /// Moves to the previous section of the home screen.
@@ -426,7 +469,7 @@ const TEAM_GROUP: Group = Group { name: "team", title: "Teams", actions: &[CREAT
 pub const TEAM_SCOPE: Scope = Scope { name: "team", title: "Teams", groups: &[&TEAM_GROUP, &LIST] };
 
 /// The home screen.
-pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &PANEL_KEYS, &LIST] };
+pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&TUTOR_KEY, &HOME, &PANEL_KEYS, &LIST] };
 /// A course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&TABS, &LIST] };
@@ -558,6 +601,7 @@ pub const SCOPES: &[Scope] = &[
     notifications::SCOPE,
     MASTERY_SCOPE,
     PRACTICE_SCOPE,
+    CHAT_SCOPE,
     discussion::THREAD_SCOPE,
     discussion::ANNOUNCEMENT_SCOPE,
     discussion::WRITE_SCOPE,

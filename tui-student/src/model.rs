@@ -78,6 +78,8 @@ pub struct Model {
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
     /// The materials and previews that the finder has loaded.
     pub finder: FinderCache,
+    /// The course that the chat is about while no course is on the screen. Empty means the first one.
+    pub chat_course: String,
     /// Grades by course.
     pub grades: BTreeMap<String, Grades>,
     /// Attempts by assignment.
@@ -99,6 +101,14 @@ impl Model {
     /// Creates an empty model for an account, which may be signed out.
     pub fn new(account: account::State) -> Self {
         Self { account, ..Self::default() }
+    }
+
+    /// Returns the slugs of the courses that are running for the student.
+    pub fn current_courses(&self) -> impl Iterator<Item = &str> {
+        let courses = self.home.iter().flat_map(|home| &home.courses);
+        courses
+            .filter(|course| !course.done && course.state() != v1::CourseState::Completed)
+            .map(|course| &*course.slug)
     }
 
     /// Returns an assignment from the cache, if it has been loaded.

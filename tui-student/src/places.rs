@@ -11,7 +11,6 @@ use lectern_tui_kit::place::Place;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
-use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::material::{self, ReaderScreen};
 use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
@@ -69,9 +68,7 @@ fn material_effect(effect: material::Effect) -> Effect {
 
 /// Reloads the assignments and materials of the student's current courses.
 pub fn load(cx: &mut Cx<'_, Student>) {
-    let courses = cx.model.home.iter().flat_map(|home| &home.courses);
-    let current = courses.filter(|course| !course.done && course.state() != v1::CourseState::Completed);
-    for course in current.map(|course| course.slug.clone()).collect::<Vec<_>>() {
+    for course in cx.model.current_courses().map(str::to_owned).collect::<Vec<_>>() {
         for effect in [
             Effect::Read(Read::Assignments(course.clone())),
             material_effect(material::Effect::List { course: course.clone() }),
@@ -232,7 +229,10 @@ pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
             let tab = TITLES.iter().position(|title| title.to_lowercase() == rest);
             cx.push(Course::on_tab(course, tab.unwrap_or(0)));
         }
-        (_, "tutor") => cx.push(WriteScreen::question(course, "", Role::Student).for_tutor()),
+        (_, "tutor") => {
+            cx.model.chat_course = course.into();
+            cx.focus_dock();
+        }
         (_, "practice") => cx.push(ListingScreen::new(Mastery::new(course))),
         (_, "syllabus") => cx.push(SyllabusScreen::new(course)),
         (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),

@@ -7,7 +7,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::placeholders;
-use lectern_tui_kit::program::{Program, Reply};
+use lectern_tui_kit::program::{Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
@@ -16,6 +16,7 @@ use lectern_tui_kit::shared::{self, SharedScreens, account};
 use crate::effects::{self, AcceptedAttempt, Effect, Env, Message, SubmitResult};
 use crate::model::{AssignmentRef, Model};
 use crate::screens::assignment::AssignmentScreen;
+use crate::screens::chat::Chat;
 use crate::screens::grade::GradeScreen;
 use crate::screens::home::Home;
 use crate::{actions, drafts, places, words};
@@ -33,6 +34,14 @@ impl Program for Student {
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = actions::SCOPES;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = actions::NOT_FOR_GUESTS;
+
+    fn dock(model: &Model) -> Option<Dockable<Self>> {
+        model.account.signed_in.then_some(Dockable {
+            scope: &actions::CHAT_SCOPE,
+            toggle: &actions::CHAT,
+            create: || Box::new(Chat::new()),
+        })
+    }
 
     async fn perform(env: Env, effect: Effect, reply: Reply<Self>) {
         effects::perform(&env, effect, &reply).await;

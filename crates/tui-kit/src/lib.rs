@@ -50,6 +50,7 @@ pub mod runtime;
 pub mod screen;
 pub mod settings;
 pub mod shared;
+pub mod subject;
 mod tasks;
 pub mod terminal;
 mod terminal_input;

@@ -15,7 +15,7 @@ use crate::action::{Action, Scope};
 use crate::files::Listing;
 use crate::place::Place;
 use crate::remote::{Failure, RequestId};
-use crate::screen::{Cx, ScreenId, Unsaved};
+use crate::screen::{Cx, Screen, ScreenId, Unsaved};
 
 /// A full-screen terminal program. Defines the program's shared state and how its effects are performed.
 pub trait Program: Debug + Sized + 'static {
@@ -38,6 +38,11 @@ pub trait Program: Debug + Sized + 'static {
     const REPORTS_CONNECTION: bool = true;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
+
+    /// Returns the screen that can be docked beside any other, if one is available now.
+    fn dock(_model: &Self::Model) -> Option<Dockable<Self>> {
+        None
+    }
 
     /// Performs an effect in its own task. An effect that only reads is cancelled when the screen that requested it
     /// closes.
@@ -86,6 +91,18 @@ pub trait Program: Debug + Sized + 'static {
 
     /// Returns the text that identifies the current user and context in the title line, such as `ada`.
     fn headline(model: &Self::Model) -> String;
+}
+
+/// A screen that can be docked beside any other.
+#[derive(Debug)]
+pub struct Dockable<P: Program> {
+    /// The screen's scope.
+    pub scope: &'static Scope,
+    /// The action of that scope which moves the focus into and out of the dock. Its keys work on every screen that has
+    /// no other use for them.
+    pub toggle: &'static Action,
+    /// Creates the screen, when it is first shown.
+    pub create: fn() -> Box<dyn Screen<P>>,
 }
 
 /// A notification that something changed on the server. Screens respond by reloading the affected data.

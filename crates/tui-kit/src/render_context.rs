@@ -205,12 +205,14 @@ pub struct Canvas<'a> {
     pub ctx: &'a RenderContext,
     /// The position of the terminal's cursor. `None` hides the cursor.
     pub cursor: Option<Position>,
+    /// Whether the screen being drawn has the keyboard. If not, none of its panes is highlighted.
+    pub(crate) has_focus: bool,
 }
 
 impl<'a> Canvas<'a> {
     /// Creates a canvas that draws into `buf`, with the cursor hidden.
     pub fn new(buf: &'a mut Buffer, ctx: &'a RenderContext) -> Self {
-        Self { buf, ctx, cursor: None }
+        Self { buf, ctx, cursor: None, has_focus: true }
     }
 
     /// Draws a widget, clamped to the frame.
@@ -330,8 +332,11 @@ impl<'a> Canvas<'a> {
             self.line(area, Line::styled(title.to_owned(), theme.title));
             return Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area };
         }
-        let (border, border_type) =
-            if focused { (theme.focus, BorderType::Thick) } else { (theme.border, BorderType::Rounded) };
+        let (border, border_type) = if focused && self.has_focus {
+            (theme.focus, BorderType::Thick)
+        } else {
+            (theme.border, BorderType::Rounded)
+        };
         let mut block = Block::bordered().border_type(border_type).border_style(border);
         if !title.is_empty() {
             let title_width = usize::from(area.width).saturating_sub(4);

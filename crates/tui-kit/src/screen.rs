@@ -9,6 +9,7 @@ use crate::action::{Action, OPEN, Scope};
 use crate::program::{Change, KitAnswer, Program};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
+use crate::subject::Subject;
 use crate::widgets::{Outcome, Part};
 
 /// Identifies an open screen. A reopened screen gets a new id, so it never receives responses meant for its earlier
@@ -26,6 +27,14 @@ pub trait Screen<P: Program> {
 
     /// Returns the screen's name for the title line, such as `hw1`.
     fn title(&self, model: &P::Model) -> String;
+
+    /// Returns what the screen is about. If it returns `None`, the subject of the screen below it applies.
+    fn subject(&self) -> Option<Subject> {
+        None
+    }
+
+    /// Tells the docked screen what is beside it. Called after every input while the dock is shown.
+    fn set_beside(&mut self, _subject: Option<Subject>, _cx: &mut Cx<'_, P>) {}
 
     /// Returns a message explaining why `action` is unavailable right now, or `None` if it is available.
     fn disabled(&self, _action: &Action, _model: &P::Model) -> Option<String> {
@@ -226,6 +235,7 @@ pub(crate) enum Navigation<P: Program> {
     Pop,
     Replace(Box<dyn Screen<P>>),
     Reset(Box<dyn Screen<P>>),
+    FocusDock,
     Quit,
 }
 
@@ -310,6 +320,11 @@ impl<P: Program> Cx<'_, P> {
     /// Closes all screens and opens `screen`.
     pub fn reset(&mut self, screen: impl Screen<P> + 'static) {
         self.navigate(Navigation::Reset(Box::new(screen)));
+    }
+
+    /// Shows the program's docked screen, and gives it the keyboard.
+    pub fn focus_dock(&mut self) {
+        self.navigate(Navigation::FocusDock);
     }
 
     /// Quits the program once pending saves have finished.

@@ -14,6 +14,7 @@ use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS, Saver};
 use lectern_tui_kit::shared::{self, check};
+use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -343,6 +344,10 @@ impl AssignmentScreen {
 impl Screen<Student> for AssignmentScreen {
     fn scope(&self) -> &'static Scope {
         &ASSIGNMENT_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::assignment(&self.assignment_ref))
     }
 
     fn title(&self, _model: &Model) -> String {

@@ -12,6 +12,7 @@ use lectern_tui_kit::screen::{Cx, Screen, Unsaved};
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::material::MaterialsScreen;
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
+use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::text;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::Span;
@@ -123,6 +124,10 @@ impl Course {
 impl Screen<Student> for Course {
     fn scope(&self) -> &'static Scope {
         self.tab().map_or(&ASSIGNMENTS_SCOPE, Screen::scope)
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::course(&self.slug))
     }
 
     fn title(&self, _model: &Model) -> String {

@@ -9,6 +9,7 @@ use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
+use lectern_tui_kit::subject::{FailedTest, Subject};
 use lectern_tui_kit::widgets::markdown;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::{placeholders, text};
@@ -20,7 +21,6 @@ use crate::effects::{Effect, Message, Read};
 use crate::failed_test::{describe_sending, to_request, visible_output};
 use crate::model::Model;
 use crate::program::Student;
-use crate::screens::workbench::FailedTest;
 
 /// Shows why a test failed. Nothing is sent to the tutor or the staff until the student confirms.
 pub struct DiagnosisScreen {
@@ -72,6 +72,10 @@ impl DiagnosisScreen {
 impl Screen<Student> for DiagnosisScreen {
     fn scope(&self) -> &'static Scope {
         &DIAGNOSIS_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject { failed_test: Some(self.failed.clone()), ..Subject::assignment(&self.failed.assignment_ref) })
     }
 
     fn title(&self, _model: &Model) -> String {

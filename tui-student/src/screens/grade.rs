@@ -15,6 +15,7 @@ use lectern_tui_kit::screen::{Cx, Screen};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
+use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -295,6 +296,10 @@ impl GradeScreen {
 impl Screen<Student> for GradeScreen {
     fn scope(&self) -> &'static Scope {
         &GRADE_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::assignment(&self.assignment_ref))
     }
 
     fn title(&self, _model: &Model) -> String {

@@ -4,6 +4,7 @@ pub mod assignment;
 pub mod assignments;
 pub mod attempt;
 pub mod attend;
+pub mod chat;
 mod check_poller;
 pub mod course;
 mod course_grade;

@@ -8,6 +8,7 @@ use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen};
 use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS};
+use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::{placeholders, text};
@@ -46,6 +47,10 @@ impl SyllabusScreen {
 impl Screen<Student> for SyllabusScreen {
     fn scope(&self) -> &'static Scope {
         &SYLLABUS_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::course(&self.slug))
     }
 
     fn title(&self, _model: &Model) -> String {

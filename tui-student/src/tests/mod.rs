@@ -2,6 +2,7 @@
 
 mod accounts;
 mod allowances;
+mod chat;
 mod courses;
 mod drafts;
 mod feedback;

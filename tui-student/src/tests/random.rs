@@ -14,7 +14,7 @@ use super::server::{SERVER_MODES, respond};
 use crate::program::Student;
 use crate::screens::home::Home;
 
-const KEYS: [&str; 48] = [
+const KEYS: [&str; 49] = [
     "b",
     "v",
     "]",
@@ -53,6 +53,7 @@ const KEYS: [&str; 48] = [
     "ctrl-s",
     "ctrl-e",
     "ctrl-t",
+    "ctrl-g",
     "ctrl-r",
     "ctrl-u",
     "?",

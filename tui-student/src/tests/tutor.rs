@@ -31,7 +31,7 @@ pub fn message(number: u32, body: &str, tutor: Option<v1::TutorAnswer>) -> v1::T
 }
 
 /// Returns the thread effect inside `effect`, if there is one.
-fn thread_effect(effect: &Effect) -> Option<&discussion::Effect> {
+pub fn thread_effect(effect: &Effect) -> Option<&discussion::Effect> {
     match effect {
         Effect::Shared(shared::Effect::Discussion(effect)) => Some(effect),
         _ => None,
@@ -239,4 +239,12 @@ fn tutor_error_is_hidden_once_question_is_answered() {
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None), answer]);
     harness.assert_shows("When its condition is false.");
     harness.assert_hides("The tutor does not answer");
+}
+
+#[test]
+fn one_line_is_whole_question_for_tutor() {
+    let mut harness = open(WriteScreen::question("cs101", "", Role::Student));
+    harness.type_text("What is a stack?");
+    harness.keys("alt-t ctrl-s");
+    assert_eq!(super::chat::new_thread(&harness).body, "What is a stack?");
 }

@@ -130,6 +130,19 @@ fn code_is_sent_to_tutor_only_after_confirmation() {
 }
 
 #[test]
+fn chat_sends_selected_test_after_confirmation() {
+    let mut harness = start(dark());
+    harness.keys("j ctrl-g");
+    harness.assert_shows("About the test");
+    harness.type_text("why?\n");
+    harness.settle(answer);
+    harness.assert_shows("This sends the test's result and sort.py");
+    harness.keys("y");
+    let body = super::chat::new_thread(&harness).body;
+    assert!(body.starts_with("why?") && body.contains("def sort"), "{body}");
+}
+
+#[test]
 fn saving_repeatedly_during_test_run_queues_one_rerun() {
     let mut harness = start(dark());
     for saves in 1..=3 {

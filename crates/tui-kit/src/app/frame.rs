@@ -31,8 +31,8 @@ impl<P: Program> App<P> {
         self.view_title(title, &mut canvas);
         let (screen, dock) = if self.is_panel_open { panel::split(body, ctx.plain) } else { (body, Rect::ZERO) };
         // The help covers the whole screen, so drawing the screen first would be wasted.
-        if let Some(layer) = self.layers.last().filter(|_| !matches!(self.overlay, Some(Overlay::Help(_)))) {
-            layer.screen.view(&self.model, screen, &mut canvas);
+        if !matches!(self.overlay, Some(Overlay::Help(_))) {
+            self.view_screens(screen, &mut canvas);
         }
         if self.is_panel_open {
             // If the terminal is too small for the cluster panel, draw the panel in the message line.
@@ -45,6 +45,25 @@ impl<P: Program> App<P> {
         // they need the height.
         self.view_overlay(Rect { width: screen.width, ..body }, &mut canvas);
         canvas.cursor.filter(|at| area.contains(*at))
+    }
+
+    /// Draws the top screen and the docked one. Only the focused one shows a cursor and a highlighted border.
+    fn view_screens(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let (top, dock) = self.split_for_dock(area);
+        self.dock_area.set(dock);
+        let is_dock_focused = self.is_dock_focused();
+        for (layer, area, is_focused) in
+            [(self.layers.last(), top, !is_dock_focused), (self.dock.as_ref(), dock, is_dock_focused)]
+        {
+            let Some(layer) = layer.filter(|_| !area.is_empty()) else { continue };
+            let cursor = canvas.cursor;
+            canvas.has_focus = is_focused;
+            layer.screen.view(&self.model, area, canvas);
+            if !is_focused {
+                canvas.cursor = cursor;
+            }
+        }
+        canvas.has_focus = true;
     }
 
     fn view_overlay(&self, body: Rect, canvas: &mut Canvas<'_>) {
@@ -147,7 +166,7 @@ impl<P: Program> App<P> {
         if let Some(overlay) = &self.overlay {
             return view_keys(area, overlay_keys(overlay), canvas);
         }
-        let Some(layer) = self.layers.last() else { return };
+        let Some(layer) = self.focused() else { return };
         let (scope, typing) = (layer.screen.scope(), layer.screen.text_focus());
         let entry = |action: &'static Action| {
             let key = if typing {

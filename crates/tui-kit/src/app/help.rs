@@ -51,10 +51,14 @@ impl<P: Program> App<P> {
     }
 
     fn help_lines(&self, width: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-        let (Some(layer), theme) = (self.layers.last(), canvas.ctx.theme) else { return Vec::new() };
+        let (Some(layer), theme) = (self.focused(), canvas.ctx.theme) else { return Vec::new() };
         let scope = layer.screen.scope();
         let mut lines = Vec::new();
-        for group in scope.all_groups() {
+        // The dock's key works on every screen, but only the dock's scope is sure to list it.
+        let dock = P::dock(&self.model).filter(|dock| scope.actions().all(|action| action != dock.toggle));
+        let dock_group = dock
+            .and_then(|dock| Some((dock.scope, dock.scope.all_groups().find(|it| it.actions.contains(dock.toggle))?)));
+        for (scope, group) in scope.all_groups().map(|group| (scope, group)).chain(dock_group) {
             let available: Vec<&Action> = group.actions.iter().filter(|it| self.disabled(it).is_none()).collect();
             if available.is_empty() {
                 continue;

@@ -4,6 +4,7 @@
 //! app and performs the work that the app returns.
 
 mod confirm;
+mod dock;
 mod finder;
 mod frame;
 mod help;
@@ -29,6 +30,7 @@ use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, Upd
 use crate::theme::Theme;
 
 use confirm::{ConfirmDialog, OnConfirm};
+use dock::DockState;
 use finder::Finder;
 use help::Help;
 use link::LinkStatus;
@@ -95,6 +97,10 @@ type ClickTarget = (Rect, &'static Action);
 pub struct App<P: Program> {
     model: P::Model,
     layers: Vec<Layer<P>>,
+    dock: Option<Layer<P>>,
+    dock_state: DockState,
+    /// Where the dock was last drawn.
+    dock_area: std::cell::Cell<Rect>,
     overlay: Option<Overlay>,
     /// Confirmation dialogs that are queued until their screen is on top.
     questions: VecDeque<(ScreenId, ConfirmDialog)>,
@@ -131,6 +137,9 @@ impl<P: Program> App<P> {
         let mut app = Self {
             model,
             layers: Vec::new(),
+            dock: None,
+            dock_state: DockState::Hidden,
+            dock_area: std::cell::Cell::default(),
             overlay: None,
             questions: VecDeque::new(),
             toast: None,
@@ -262,7 +271,7 @@ impl<P: Program> App<P> {
     }
 
     fn scope(&self) -> Option<&'static Scope> {
-        self.layers.last().map(|layer| layer.screen.scope())
+        self.focused().map(|layer| layer.screen.scope())
     }
 
     fn with_top<T>(&mut self, call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>) -> T) -> Option<T> {
@@ -275,8 +284,8 @@ impl<P: Program> App<P> {
 
     fn with_screen(&mut self, id: ScreenId, call: impl FnOnce(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
-        let Self { layers, model, out, .. } = self;
-        if let Some(layer) = layers.iter_mut().find(|layer| layer.id == id) {
+        let Self { layers, dock, model, out, .. } = self;
+        if let Some(layer) = layers.iter_mut().chain(dock).find(|layer| layer.id == id) {
             let mut cx = Cx { model, now_ms, screen: Some(id), out };
             call(&mut *layer.screen, &mut cx);
         }
@@ -284,8 +293,8 @@ impl<P: Program> App<P> {
 
     fn each_screen(&mut self, mut call: impl FnMut(&mut dyn Screen<P>, &mut Cx<'_, P>)) {
         let now_ms = self.now_ms();
-        let Self { layers, model, out, .. } = self;
-        for layer in layers {
+        let Self { layers, dock, model, out, .. } = self;
+        for layer in layers.iter_mut().chain(dock) {
             let mut cx = Cx { model, now_ms, screen: Some(layer.id), out };
             call(&mut *layer.screen, &mut cx);
         }
@@ -298,7 +307,7 @@ impl<P: Program> App<P> {
     }
 
     fn text_focus(&self) -> bool {
-        self.layers.last().is_some_and(|layer| layer.screen.text_focus())
+        self.focused().is_some_and(|layer| layer.screen.text_focus())
     }
 
     fn key(&mut self, key: KeyEvent) {
@@ -307,17 +316,17 @@ impl<P: Program> App<P> {
         }
         let Some(scope) = self.scope() else { return };
         let chord = Chord::of(&key);
-        match self.keymap.action(scope, chord) {
+        match self.keymap.action(scope, chord).or_else(|| self.dock_action(chord)) {
             Some(&QUIT) if self.text_focus() && !chord.is_character() => self.copy_or_quit(key),
             Some(action) if !self.text_focus() || (action.in_text && !chord.edits_text()) => self.act(action),
-            _ => drop(self.with_top(|screen, cx| screen.key(key, cx))),
+            _ => self.with_focused(|screen, cx| screen.key(key, cx)),
         }
     }
 
     /// Handles the quit key in a text field: copies the selection if there is one, and quits otherwise.
     fn copy_or_quit(&mut self, key: KeyEvent) {
         let issued = self.out.issued.len();
-        self.with_top(|screen, cx| screen.key(key, cx));
+        self.with_focused(|screen, cx| screen.key(key, cx));
         if self.out.issued.len() == issued {
             self.act(&QUIT);
         }
@@ -327,7 +336,7 @@ impl<P: Program> App<P> {
         match &mut self.overlay {
             Some(Overlay::Finder(finder)) => finder.paste(text),
             Some(_) => {}
-            None => drop(self.with_top(|screen, cx| screen.paste(text, cx))),
+            None => self.with_focused(|screen, cx| screen.paste(text, cx)),
         }
     }
 
@@ -335,14 +344,20 @@ impl<P: Program> App<P> {
         if self.overlay.is_some() {
             return self.overlay_mouse(event);
         }
+        let at = Position::new(event.column, event.row);
+        let dock = self.shown_dock().map(|layer| layer.id).filter(|_| self.dock_area.get().contains(at));
         if matches!(event.kind, MouseEventKind::Down(_)) {
-            let at = Position::new(event.column, event.row);
             let hit = self.click_targets.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, action)| *action);
             if let Some(action) = hit {
                 return self.act(action);
             }
+            if self.shown_dock().is_some() {
+                self.dock_state = if dock.is_some() { DockState::Focused } else { DockState::Shown };
+            }
         }
-        self.with_top(|screen, cx| screen.mouse(event, cx));
+        if let Some(id) = dock.or(self.top()) {
+            self.with_screen(id, |screen, cx| screen.mouse(event, cx));
+        }
     }
 
     /// Returns the reason why an action is currently disabled, or `None` if it is enabled.
@@ -350,7 +365,7 @@ impl<P: Program> App<P> {
         if *action == SUSPEND && !lectern_platform::System::CURRENT.is_unix() {
             return Some("Windows can't suspend a program.".into());
         }
-        let by_screen = || self.layers.last()?.screen.disabled(action, &self.model);
+        let by_screen = || self.focused()?.screen.disabled(action, &self.model);
         guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_screen)
     }
 
@@ -372,12 +387,14 @@ impl<P: Program> App<P> {
             CLUSTER => self.is_panel_open = !self.is_panel_open,
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
+            BACK if self.is_dock_focused() => self.dock_state = DockState::Hidden,
             BACK => {
                 if self.with_top(|screen, cx| screen.act(action, cx)) == Some(false) {
                     self.back();
                 }
             }
-            _ => drop(self.with_top(|screen, cx| screen.act(action, cx))),
+            _ if P::dock(&self.model).is_some_and(|dock| dock.toggle == action) => self.toggle_dock(),
+            _ => self.with_focused(|screen, cx| _ = screen.act(action, cx)),
         }
     }
 
@@ -397,7 +414,7 @@ impl<P: Program> App<P> {
 
     /// Returns the confirmation dialog to show before quitting, if some typed text has not reached the cluster yet.
     fn quit_confirmation(&self) -> Option<ConfirmDialog> {
-        let screens = self.layers.iter().rev().map(|layer| layer.screen.unsaved(&self.model));
+        let screens = self.layers.iter().rev().chain(&self.dock).map(|layer| layer.screen.unsaved(&self.model));
         screens.chain([P::unsaved(&self.model)]).find_map(|unsaved| match unsaved? {
             Unsaved::Typed(what) => Some(ConfirmDialog::discard(&what, OnConfirm::Quit)),
             Unsaved::SavedLocally(what) if lectern_cli::guest::is_on() => {
@@ -473,7 +490,7 @@ impl<P: Program> App<P> {
     }
 
     fn is_open(&self, id: ScreenId) -> bool {
-        self.layers.iter().any(|layer| layer.id == id)
+        self.layers.iter().chain(&self.dock).any(|layer| layer.id == id)
     }
 
     fn done(&mut self, request: RequestId) {
@@ -484,6 +501,7 @@ impl<P: Program> App<P> {
     /// requested.
     fn process_output(&mut self) -> Vec<Issued<P>> {
         self.apply_moves();
+        self.sync_dock();
         if let Some(at) = self.out.cluster_time.take() {
             self.offset_ms = at - self.local_ms;
         }
@@ -544,9 +562,10 @@ impl<P: Program> App<P> {
             }
             (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen),
             (Navigation::Reset(screen), _) => {
-                self.closed.extend(self.layers.drain(..).map(|layer| layer.id));
+                self.closed.extend(self.layers.drain(..).chain(self.dock.take()).map(|layer| layer.id));
                 self.open(0, screen);
             }
+            (Navigation::FocusDock, _) => self.focus_dock(),
             (Navigation::Quit, _) => self.begin_quit(false),
         }
     }

@@ -121,9 +121,9 @@ impl<P: Program> App<P> {
 
     /// Shows the top screen's next queued confirmation, unless an overlay is already open.
     pub(super) fn show_next_confirmation(&mut self) {
-        let Self { questions, layers, overlay, .. } = self;
-        questions.retain(|(screen, _)| layers.iter().any(|layer| layer.id == *screen));
-        let top = layers.last().map(|layer| layer.id);
+        let top = self.focused().map(|layer| layer.id);
+        let Self { questions, layers, dock, overlay, .. } = self;
+        questions.retain(|(screen, _)| layers.iter().chain(dock.as_ref()).any(|layer| layer.id == *screen));
         if overlay.is_none()
             && let Some(at) = questions.iter().position(|(screen, _)| Some(*screen) == top)
             && let Some((_, question)) = questions.remove(at)

@@ -10,6 +10,7 @@ use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
 use lectern_tui_kit::shared::material::ReaderScreen;
 use lectern_tui_kit::shared::{self, discussion};
+use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::{Outcome, Part, markdown};
 use lectern_tui_kit::{placeholders, text};
@@ -176,6 +177,10 @@ fn show_failure(failure: Option<&Failure>, prefix: &str, cx: &mut Cx<'_, Student
 impl Screen<Student> for PracticeScreen {
     fn scope(&self) -> &'static Scope {
         &PRACTICE_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::course(&self.course))
     }
 
     fn title(&self, _model: &Model) -> String {

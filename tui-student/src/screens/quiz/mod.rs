@@ -16,6 +16,7 @@ use lectern_tui_kit::program::{self, Change};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -157,6 +158,10 @@ impl QuizScreen {
 impl Screen<Student> for QuizScreen {
     fn scope(&self) -> &'static Scope {
         &QUIZ_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::assignment(&self.assignment_ref))
     }
 
     fn title(&self, _model: &Model) -> String {

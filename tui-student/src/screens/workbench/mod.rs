@@ -20,6 +20,7 @@ use lectern_tui_kit::program::{Change, KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone};
+use lectern_tui_kit::subject::{FailedTest, Subject};
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::Table;
@@ -38,21 +39,6 @@ use crate::screens::source::{Document, SourceView};
 use crate::screens::submit::SubmitScreen;
 use crate::words;
 use results::Row;
-
-/// A failed test that the student asks about.
-#[derive(Clone, Debug)]
-pub struct FailedTest {
-    /// The assignment that the test belongs to.
-    pub assignment_ref: AssignmentRef,
-    /// The number of the tested attempt, or 0 if the tests ran on the working folder.
-    pub attempt: u32,
-    /// The working folder that was tested, or `None` if a submitted attempt was tested.
-    pub folder: Option<PathBuf>,
-    /// The test that failed.
-    pub test: v1::TestResult,
-    /// All visible results of the run.
-    pub report: v1::CheckReport,
-}
 
 /// A panel of the workbench.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -328,6 +314,10 @@ impl Workbench {
 impl Screen<Student> for Workbench {
     fn scope(&self) -> &'static Scope {
         &WORKBENCH_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject { failed_test: self.failed_test(), ..Subject::assignment(&self.assignment_ref) })
     }
 
     fn title(&self, _model: &Model) -> String {

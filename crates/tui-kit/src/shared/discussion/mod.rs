@@ -23,7 +23,7 @@ pub use compose_drafts::Unsent;
 pub use moderation::{MODERATION, Moderation};
 pub use thread::{THREAD, ThreadScreen};
 pub use threads::{THREADS, Threads};
-pub use tutor::TutorUpdate;
+pub use tutor::{PendingAnswer, TutorUpdate};
 pub use write::{WRITE, WriteScreen};
 
 use super::{SharedScreens, call, check_auth, list_all};
@@ -78,12 +78,7 @@ pub enum Effect {
         number: u64,
     },
     /// Ask the tutor to answer the last message of a thread.
-    AskTutor {
-        /// The course's slug.
-        course: String,
-        /// The thread's number.
-        number: u64,
-    },
+    AskTutor(v1::AskRequest),
     /// Load a material that an answer cites.
     Cited {
         /// The course's slug.
@@ -253,9 +248,7 @@ pub fn is_change(effect: &Effect) -> bool {
 /// Performs a thread or announcement effect and sends the result, if any, to `reply`.
 pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let message = match effect {
-        Effect::AskTutor { course, number } => {
-            Message::Tutor(stream_tutor_answer(session, &course, number, reply).await)
-        }
+        Effect::AskTutor(request) => Message::Tutor(stream_tutor_answer(session, request, reply).await),
         Effect::Cited { course, material, page } => {
             let found = call(session, v1::GetMaterialRequest { course, material }, reply).await;
             Message::Cited(found.map(|found| (found.material.unwrap_or_default(), page)))
@@ -336,11 +329,10 @@ pub(super) fn open_announcement<P: SharedScreens>(found: Result<v1::Announcement
 /// Asks the tutor and streams its progress to `reply`. Returns the final event or the error.
 async fn stream_tutor_answer<P: SharedScreens>(
     session: &Session,
-    course: &str,
-    number: u64,
+    request: v1::AskRequest,
     reply: &Reply<P>,
 ) -> TutorUpdate {
-    let mut stream = match check_auth(session.client().ask_tutor(course, number).await, reply).await {
+    let mut stream = match check_auth(session.client().ask_tutor(request).await, reply).await {
         Ok(stream) => stream,
         Err(failure) => return TutorUpdate::Failed(failure),
     };

@@ -25,6 +25,7 @@ use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
 use crate::shared::material::ReaderScreen;
 use crate::shared::{self, SharedScreens};
+use crate::subject::Subject;
 use crate::widgets::Outcome;
 use crate::widgets::editor::Editor;
 use crate::widgets::scroll::Scroll;
@@ -230,7 +231,11 @@ impl<P: SharedScreens> ThreadScreen<P> {
         if self.role == Role::Staff {
             return;
         }
-        let effect = self.conversation.value().and_then(|conversation| self.tutor.ask(conversation, retry));
+        let effect = self
+            .conversation
+            .value()
+            .and_then(|conversation| self.tutor.ask(conversation, retry))
+            .map(Effect::AskTutor);
         if let Some(effect) = effect {
             let request = cx.request_discussion(effect);
             self.tutor.start(request);
@@ -329,7 +334,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
     /// Opens the next page cited in the tutor's last answer. After the last cited page, starts again with the first.
     fn open_cited(&mut self, cx: &mut Cx<'_, P>) {
         let answer = self.last_answer().and_then(|answer| answer.tutor.as_ref());
-        let mut citations = answer.map(|tutor| merge_citations(&tutor.citations).0).unwrap_or_default();
+        let mut citations = answer.map(|tutor| merge_citations(&tutor.citations)).unwrap_or_default();
         citations.retain(has_page);
         let Some(citation) = citations.get(self.citations_opened % citations.len().max(1)) else { return };
         self.citations_opened += 1;
@@ -422,6 +427,10 @@ impl<P: SharedScreens> ThreadScreen<P> {
 impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
     fn scope(&self) -> &'static Scope {
         &THREAD_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::course(&self.course))
     }
 
     fn title(&self, _model: &P::Model) -> String {
@@ -619,7 +628,8 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             // Only show the tutor's progress or error while a question is waiting for the tutor. Neither matters once
             // the question is answered or passed to the staff.
             if tutor::open_question(conversation).is_some() {
-                lines.extend(self.tutor.lines(content_area.width, canvas.ctx));
+                let advice = "Press ctrl-r to ask again, or i to send it to your instructor.";
+                lines.extend(self.tutor.lines(advice, content_area.width, canvas.ctx));
             }
             if self.scrolls_to_answer.take() {
                 let mut before = conversation.clone();

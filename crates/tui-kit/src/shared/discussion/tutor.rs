@@ -5,7 +5,7 @@ use lectern_client::{citation_label, merge_citations};
 use lectern_proto::v1::{self, ask_event::Event};
 use ratatui::text::{Line, Span};
 
-use super::{Conversation, Effect, Role};
+use super::{Conversation, Role};
 use crate::action::Action;
 use crate::remote::{Failure, RequestId};
 use crate::render_context::RenderContext;
@@ -56,7 +56,7 @@ pub enum TutorUpdate {
 
 /// The state of a tutor's answer as it streams in, or the error that ended it.
 #[derive(Debug, Default)]
-pub(super) struct PendingAnswer {
+pub struct PendingAnswer {
     active_request: Option<RequestId>,
     /// The number of the last message that the tutor was asked to answer.
     last_asked: u32,
@@ -68,11 +68,11 @@ pub(super) struct PendingAnswer {
 }
 
 impl PendingAnswer {
-    /// Returns the effect that asks the tutor to answer the open question.
+    /// Returns the request that asks the tutor to answer the open question.
     ///
     /// Returns `None` if no question is open or if a request is already in flight. Each question is asked only once,
     /// unless `retry` is set.
-    pub fn ask(&mut self, conversation: &Conversation, retry: bool) -> Option<Effect> {
+    pub fn ask(&mut self, conversation: &Conversation, retry: bool) -> Option<v1::AskRequest> {
         let thread = &conversation.thread;
         let question = open_question(conversation)?;
         let due = retry || question.number > self.last_asked;
@@ -80,7 +80,7 @@ impl PendingAnswer {
             return None;
         }
         *self = Self { last_asked: question.number, ..Self::default() };
-        Some(Effect::AskTutor { course: thread.course_slug.clone(), number: thread.number })
+        Some(v1::AskRequest { course: thread.course_slug.clone(), number: thread.number, reading: None })
     }
 
     /// Records the active request. Only updates from this request are accepted.
@@ -112,12 +112,16 @@ impl PendingAnswer {
         false
     }
 
-    /// Renders the tutor's progress, partial answer or error, wrapped to `width`.
-    pub fn lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    /// Returns true while the tutor is answering.
+    pub fn is_active(&self) -> bool {
+        self.active_request.is_some()
+    }
+
+    /// Renders the tutor's progress, partial answer or error, wrapped to `width`. `advice` follows an error.
+    pub fn lines(&self, advice: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         if let Some(failure) = &self.failure {
             let message = format!("The tutor does not answer: {}", text::clean(&failure.message));
-            let advice = "Press ctrl-r to ask again, or i to send it to your instructor.";
             let mut lines = vec![Line::default()];
             lines.extend(text::wrapped(&message, width, theme.bad));
             lines.extend(text::wrapped(advice, width, theme.dim));
@@ -139,7 +143,7 @@ impl PendingAnswer {
         if self.text.is_empty() {
             let found: Vec<v1::Citation> =
                 self.excerpts.iter().filter_map(|excerpt| excerpt.citation.clone()).collect();
-            lines.extend(merge_citations(&found).0.iter().map(|citation| Line::styled(place(citation), theme.dim)));
+            lines.extend(merge_citations(&found).iter().map(|citation| Line::styled(place(citation), theme.dim)));
         } else {
             lines.extend(markdown::message(self.text.trim_end(), width, ctx));
         }
@@ -159,7 +163,8 @@ pub(super) fn can_restyle(conversation: &Conversation, role: Role) -> bool {
     let answer = conversation.messages.last().and_then(|message| message.tutor.as_ref());
     role == Role::Student
         && conversation.thread.asked_of() == v1::AskedOf::Tutor
-        && answer.is_some_and(|answer| !answer.style.is_empty() && !answer.citations.is_empty())
+        && answer
+            .is_some_and(|answer| !answer.style.is_empty() && !(answer.citations.is_empty() && answer.model.is_empty()))
 }
 
 /// Returns hints for the keys that act on the tutor's last answer.
@@ -167,7 +172,7 @@ pub(super) fn can_restyle(conversation: &Conversation, role: Role) -> bool {
 /// These keys are only useful here, so the hints appear below the answer instead of in the key bar.
 pub(super) fn key_hints(conversation: &Conversation, role: Role, ctx: &RenderContext) -> Option<String> {
     let answer = conversation.messages.last().filter(|message| message.tutor.is_some())?;
-    let citations = answer.tutor.as_ref().map(|tutor| merge_citations(&tutor.citations).0).unwrap_or_default();
+    let citations = answer.tutor.as_ref().map(|tutor| merge_citations(&tutor.citations)).unwrap_or_default();
     let open_hint = match citations.into_iter().filter(has_page).count() {
         0 => "",
         1 => "o opens its page",

@@ -120,15 +120,6 @@ impl<P: SharedScreens> WriteScreen<P> {
         Self::new(course, Kind::Question { assignment, private: false, anonymous: false, tutor: false, role })
     }
 
-    /// Addresses a question to the tutor.
-    #[must_use]
-    pub fn for_tutor(mut self) -> Self {
-        if let Kind::Question { tutor, .. } = &mut self.kind {
-            *tutor = true;
-        }
-        self
-    }
-
     /// Creates a screen for a regrade request. The title field holds the criterion, which is optional. The body is
     /// required, so it gets the focus first.
     pub fn regrade(course: &str, assignment: &str) -> Self {
@@ -193,6 +184,17 @@ impl<P: SharedScreens> WriteScreen<P> {
 
     /// Returns the change to send, or `None` if a required field is empty.
     fn validated_change(&self) -> Option<Change> {
+        // For the tutor, one line is a whole question.
+        if let Change::Ask(mut request) = self.to_change()
+            && request.asked_of() == v1::AskedOf::Tutor
+        {
+            if request.body.trim().is_empty() {
+                request.body.clone_from(&request.title);
+            } else if request.title.is_empty() {
+                request.title = lectern_cli::tutor::title(&request.body);
+            }
+            return (!request.title.is_empty()).then_some(Change::Ask(request));
+        }
         let is_titled = self.is_regrade() || !self.title.text().trim().is_empty();
         (is_titled && !self.body.text().trim().is_empty()).then(|| self.to_change())
     }

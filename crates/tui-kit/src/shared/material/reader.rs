@@ -19,6 +19,7 @@ use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Tone};
 use crate::shared::{self, SharedScreens};
+use crate::subject::Subject;
 use crate::widgets::line::LineInput;
 use crate::widgets::markdown::MarkdownView;
 use crate::widgets::reader::{Page, Reader};
@@ -285,6 +286,12 @@ impl<P: SharedScreens> ReaderScreen<P> {
 impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
     fn scope(&self) -> &'static Scope {
         &READER_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        let page = if let Text::Paged(reader) = &self.text { reader.current_page() } else { 0 };
+        let open = v1::OpenPage { material_id: self.material.material_id.clone(), page };
+        Some(Subject { reading: Some((self.material.title.clone(), open)), ..Subject::course(&self.course) })
     }
 
     fn title(&self, _model: &P::Model) -> String {

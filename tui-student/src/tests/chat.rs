@@ -1,0 +1,115 @@
+//! Tests for the chat with the tutor.
+
+use lectern_proto::v1::{self, AskedOf, ask_event::Event};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared::discussion::{self, Change, ChangeResult};
+use lectern_tui_kit::shared::material::ReaderScreen;
+use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::theme::ThemeName;
+
+use super::pictures::{model, snapshot};
+use super::server::{ServerMode, respond};
+use super::tutor::{is_ask_tutor, load, message, thread, thread_effect, tutor_event, wrap_message};
+use super::{NOW_MS, fixtures, open, practice, sample_assignment};
+use crate::effects::Effect;
+use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
+
+fn change(effect: &Effect) -> Option<&Change> {
+    if let discussion::Effect::Change { change, .. } = thread_effect(effect)? { Some(change) } else { None }
+}
+
+pub fn new_thread(harness: &Harness<Student>) -> v1::CreateThreadRequest {
+    let Some(Change::Ask(request)) = harness.effects().find_map(change) else { panic!("no question is sent") };
+    request.clone()
+}
+
+fn finish_change(harness: &mut Harness<Student>, result: Result<ChangeResult, Failure>) {
+    let sending = harness.take(|effect| change(effect).is_some()).expect("a message is sent");
+    harness.finish(&sending, vec![wrap_message(discussion::Message::Changed(result))]);
+}
+
+fn serve(harness: &mut Harness<Student>) {
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
+}
+
+/// Asks beside page 2 of a material, and lets the tutor answer.
+fn answered(ctx: RenderContext, practice: Option<v1::PractiseRequest>) -> Harness<Student> {
+    let reader = ReaderScreen::at_page("cs101", fixtures::library().materials.remove(0), 2);
+    let mut harness = Harness::with_render_context(model(), reader, NOW_MS, ctx);
+    serve(&mut harness);
+    harness.keys("ctrl-g");
+    harness.type_text("why eleven?\n");
+    finish_change(&mut harness, Ok(ChangeResult::Thread(thread(AskedOf::Tutor))));
+    load(&mut harness, AskedOf::Tutor, vec![message(1, "why eleven?", None)]);
+    let page = harness.effects().find_map(|effect| match thread_effect(effect)? {
+        discussion::Effect::AskTutor(request) => request.reading.as_ref().map(|open| open.page),
+        _ => None,
+    });
+    assert_eq!(page, Some(2));
+    let asking = harness.take(is_ask_tutor).expect("the tutor is asked");
+    let done = v1::AnswerDone {
+        message: 2,
+        body: "Ten metres need a post at *both* ends.\n\n*Sources: Notes, page 2.*".into(),
+        topic: practice::topics().into_iter().find(|it| it.topic == "loops"),
+        practice,
+        ..Default::default()
+    };
+    harness.finish(&asking, vec![tutor_event(Event::Done(done))]);
+    harness
+}
+
+fn dark() -> RenderContext {
+    RenderContext::new(ThemeName::Dark, false)
+}
+
+#[test]
+fn chat_matches_snapshot() {
+    snapshot("chat", |ctx| answered(ctx, None));
+}
+
+#[test]
+fn hidden_chat_continues_its_thread() {
+    let mut harness = answered(dark(), None);
+    harness.assert_shows("68 % developing");
+    harness.keys("esc");
+    harness.assert_hides("Ten metres");
+    harness.keys("ctrl-g");
+    harness.type_text("and twelve?\n");
+    assert!(matches!(harness.effects().find_map(change), Some(Change::Reply(reply)) if reply.number == 12));
+}
+
+#[test]
+fn refused_question_about_task_keeps_its_text() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    harness.keys("ctrl-g");
+    harness.type_text("how do I start?\n");
+    let request = new_thread(&harness);
+    assert_eq!((request.asked_of(), request.assignment), (AskedOf::Tutor, sample_assignment().assignment));
+    finish_change(&mut harness, Err(Failure::local("the tutor is off")));
+    harness.assert_shows("the tutor is off");
+    harness.assert_shows("how do I start?");
+}
+
+#[test]
+fn practice_question_is_answered_in_chat() {
+    let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "loops".into() }));
+    serve(&mut harness);
+    harness.assert_shows("three times");
+    harness.type_text("twice\n");
+    assert!(
+        harness
+            .effects()
+            .any(|it| matches!(it, Effect::AnswerPractice { number: 7, answer, .. } if answer.chosen == [3]))
+    );
+    serve(&mut harness);
+    harness.assert_shows("is wrong");
+}
+
+#[test]
+fn student_can_ask_for_person() {
+    let mut harness = answered(dark(), None);
+    harness.keys("ctrl-t");
+    assert!(matches!(harness.effects().find_map(change), Some(Change::HandOver(_))));
+}
