@@ -24,6 +24,8 @@ pub struct Command {
     pub name: String,
     /// The full name of the field's type.
     pub message: String,
+    /// True if the field's type has a string field `course`.
+    pub has_course: bool,
     /// The rules declared on this field in `command.proto`. If the field's type is the request of an RPC method, that
     /// method's rules apply instead.
     pub rules: Rules,
@@ -36,6 +38,10 @@ pub struct Rules {
     pub level: u32,
     pub gate: bool,
     pub runner: bool,
+    /// The number of the `MethodRules.Role`, or 0 if none is declared.
+    pub role: i32,
+    /// The number of the `MethodRules.Reach`, or 0 if none is declared.
+    pub reach: i32,
 }
 
 pub struct Contract {
@@ -97,7 +103,7 @@ impl Contract {
             }
             ("SECRET" | "CODE", None) if !method.custom => Err(format!("a {kind} method needs `custom: true`")),
             (_, None) if method.rules != Rules::default() => {
-                Err("`level`, `gate` and `runner` have no effect, because the request is not a command".into())
+                Err("a command's rules have no effect, because the request is not a command".into())
             }
             (_, None) => Ok(()),
         }
@@ -111,12 +117,14 @@ impl Contract {
         let last_level = released.iter().map(|old| old.rules.level).max().unwrap_or_default();
         let is_new = released.iter().all(|old| old.number != command.number);
         let next_level = last_level + 1;
-        match self.rules_of(command).level {
+        let rules = self.rules_of(command);
+        match rules.level {
             0 if has_method => Err(format!("no feature level; a new write needs `level: {next_level}`")),
             0 => Err(format!("no feature level; a new command needs `[(command) = {{ level: {next_level} }}]`")),
             level if is_new && level <= last_level => {
                 Err(format!("released nodes at level {level} cannot apply it; use `level: {next_level}`"))
             }
+            _ if rules.role == 0 || rules.reach == 0 => Err("no `role` or no `reach` (see options.proto)".into()),
             _ => Ok(()),
         }
     }
@@ -140,7 +148,7 @@ fn parse_row(line: &str) -> Command {
         let mut cells = line.split('\t');
         let (number, name, message) = (cells.next()?.parse().ok()?, cells.next()?.into(), cells.next()?.into());
         let rules = Rules { level: cells.next()?.parse().ok()?, ..Rules::default() };
-        Some(Command { number, name, message, rules })
+        Some(Command { number, name, message, has_course: false, rules })
     };
     parse().unwrap_or_else(|| panic!("released-commands.tsv: expected number, name, type and level in {line:?}"))
 }
@@ -172,7 +180,7 @@ mod tests {
 
     /// Returns a valid contract with a released internal command and a new write method.
     fn contract() -> Contract {
-        let at_level = |level| Rules { level, ..Rules::default() };
+        let at_level = |level| Rules { level, role: 1, reach: 1, ..Rules::default() };
         Contract {
             methods: vec![Method {
                 service: "PostService".into(),
@@ -185,8 +193,20 @@ mod tests {
                 additive: false,
             }],
             commands: vec![
-                Command { number: 10, name: "advance".into(), message: "Advance".into(), rules: at_level(9) },
-                Command { number: 11, name: "pin_post".into(), message: "PinPostRequest".into(), rules: at_level(0) },
+                Command {
+                    number: 10,
+                    name: "advance".into(),
+                    message: "Advance".into(),
+                    has_course: false,
+                    rules: at_level(9),
+                },
+                Command {
+                    number: 11,
+                    name: "pin_post".into(),
+                    message: "PinPostRequest".into(),
+                    has_course: false,
+                    rules: Rules::default(),
+                },
             ],
         }
     }
@@ -222,6 +242,12 @@ mod tests {
     fn rejects_missing_feature_level() {
         assert_error(|it| it.methods[0].rules.level = 0, "rpc PinPost: no feature level");
         assert_error(|it| it.methods.clear(), "command pin_post: no feature level");
+    }
+
+    #[test]
+    fn rejects_write_without_role_or_reach() {
+        assert_error(|it| it.methods[0].rules.role = 0, "rpc PinPost: no `role`");
+        assert_error(|it| it.commands[0].rules.reach = 0, "command advance: no `role` or no `reach`");
     }
 
     /// If a new command reused a released feature level, it could be proposed during an upgrade. Nodes that still run

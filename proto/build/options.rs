@@ -1,6 +1,8 @@
 //! Reads the RPC methods and Raft commands, with their protobuf options, from the compiled `.proto` files.
 
-use protox::prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, MethodDescriptor, ReflectMessage as _};
+use protox::prost_reflect::{
+    DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MethodDescriptor, ReflectMessage as _,
+};
 
 use crate::methods::{Command, Contract, Method, Rules};
 
@@ -31,10 +33,12 @@ fn read_method(method: &MethodDescriptor) -> Method {
 }
 
 fn read_command(field: &FieldDescriptor) -> Command {
+    let message = field.kind().as_message().expect("a command is a message").clone();
     Command {
         number: field.number(),
         name: field.name().into(),
-        message: field.kind().as_message().expect("a command is a message").full_name().into(),
+        message: message.full_name().into(),
+        has_course: message.get_field_by_name("course").is_some_and(|it| it.kind() == Kind::String),
         rules: rules(&extension(field.parent_pool(), &field.options(), "lectern.internal.v1.command")),
     }
 }
@@ -54,7 +58,15 @@ fn kind(option: &DynamicMessage) -> Option<String> {
 
 fn rules(option: &DynamicMessage) -> Rules {
     let level = option.get_field_by_name("level").and_then(|level| level.as_u32()).expect("the option has a level");
-    Rules { level, gate: flag(option, "gate"), runner: flag(option, "runner") }
+    let number =
+        |name| option.get_field_by_name(name).and_then(|it| it.as_enum_number()).expect("the option has this enum");
+    Rules {
+        level,
+        gate: flag(option, "gate"),
+        runner: flag(option, "runner"),
+        role: number("role"),
+        reach: number("reach"),
+    }
 }
 
 fn flag(option: &DynamicMessage, name: &str) -> bool {

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use crate::methods::{Contract, Method, camel, snake};
+use crate::methods::{Contract, Method, Rules, camel, snake};
 
 /// The parameters of every generated macro: a callback macro, and extra tokens to pass to the callback.
 const CALLBACK: &str = "$callback:path, { $($extra:tt)* }";
@@ -17,19 +17,25 @@ pub fn generate(contract: &Contract) -> String {
         .concat()
 }
 
-/// Generates `Body::rules` and `Body::NEWEST_LEVEL`.
+/// Generates `Body::rules`, `Body::course` and `Body::NEWEST_LEVEL`.
 fn command_rules(contract: &Contract) -> String {
     let (mut arms, mut newest) = (String::new(), 0);
+    let mut courses = String::new();
     for command in &contract.commands {
-        let rules = contract.rules_of(command);
-        let fields = format!("level: {}, gate: {}, runner: {}", rules.level, rules.gate, rules.runner);
+        let Rules { level, gate, runner, role, reach } = contract.rules_of(command);
+        let fields = format!("level: {level}, gate: {gate}, runner: {runner}, role: {role}, reach: {reach}");
+        if command.has_course {
+            let _ = writeln!(courses, "Self::{}(request) => &request.course,", camel(&command.name));
+        }
         let _ = writeln!(arms, "Self::{}(_) => CommandRules {{ {fields} }},", camel(&command.name));
-        newest = newest.max(rules.level);
+        newest = newest.max(level);
     }
     format!(
         "impl Body {{
 /// The highest feature level that a command declares.
 pub const NEWEST_LEVEL: u32 = {newest};
+/// Returns the request's field `course`, or an empty string if it has none.
+pub fn course(&self) -> &str {{ match self {{\n{courses} _ => \"\" }} }}
 /// Returns the rules that the contract declares for this command.
 pub fn rules(&self) -> CommandRules {{ match self {{\n{arms}}} }}
 }}\n"

@@ -80,6 +80,10 @@ fn documented_recipes_produce_expected_grades() {
     assert_eq!(explanation["total"]["final_level"], "B");
     assert_eq!(explanation["next"]["conditions"][0]["state"], "not_met", "{explanation}");
 
+    run(&class, "Weights within a group");
+    run(&class, "Another scale");
+    assert_eq!(result(&class), (json!("64.00"), json!("8.0")));
+
     let admission = &run(&class, "Admission to the exam")["students"][0]["admission"];
     assert_eq!((&admission["admitted"], &admission["conditions"][0]["state"]), (&json!(true), &json!("not_met")));
 

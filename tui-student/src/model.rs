@@ -38,8 +38,8 @@ impl Attempts {
 pub struct Grades {
     /// One grade per assignment.
     pub rows: Vec<v1::MyGrade>,
-    /// Assignments that a grading formula refers to, but that are assigned only to other sections.
-    pub not_assigned: Vec<v1::GradebookColumn>,
+    /// The what-if scores that were asked for, and their result.
+    pub what_if: Option<(lectern_cli::what_if::Scores, v1::GradeProjection)>,
     /// The course's assignment groups.
     pub groups: Vec<v1::AssignmentGroup>,
     /// The total for each group, followed by the total for ungrouped assignments.

@@ -56,6 +56,16 @@ pub fn final_grade(total: &v1::CourseTotal) -> String {
     with_label(number(total, total.r#override.or(total.r#final), points), &total.final_level)
 }
 
+/// Returns a sentence for each reason why a course grade may mislead.
+pub fn caveats(total: &v1::CourseTotal) -> Vec<String> {
+    let lists = [
+        ("No work yet, so not part of this grade", &total.empty_groups),
+        ("Excused, but the course's formulas don't make up for it", &total.unmet_excuses),
+    ];
+    let lists = lists.into_iter().filter(|(_, names)| !names.is_empty());
+    lists.map(|(heading, names)| format!("{heading}: {}.", text::clean(&names.join(", ")))).collect()
+}
+
 fn number(total: &v1::CourseTotal, hundredths: Option<i64>, points: Option<(i64, i64)>) -> Option<String> {
     let hundredths = hundredths?;
     Some(match points {
@@ -103,6 +113,9 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     if is_open && (total.current.is_some() || !total.current_level.is_empty()) {
         lines.push(0, LineKind::Plain, format!("Current grade: {}, from graded work only", current_grade(&total)));
     }
+    for caveat in caveats(&total) {
+        lines.push(0, LineKind::Plain, caveat);
+    }
     for (row, is_next) in [(&explanation.reached, false), (&explanation.next, true)] {
         let Some(row) = row.as_ref().filter(|row| !row.conditions.is_empty()) else { continue };
         let label = text::clean(&row.label);
@@ -118,6 +131,10 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
         lines.push(2, LineKind::Plain, format!("{}{more}", text::clean(&listed.join(", "))));
         if let Some(outlook) = outlook(&explanation.outlook) {
             lines.push(2, LineKind::Plain, outlook);
+            if !explanation.late.is_empty() {
+                let late = text::clean(&explanation.late.join(", "));
+                lines.push(2, LineKind::Plain, format!("This includes the late deductions so far for {late}."));
+            }
         }
     }
     if !explanation.columns.is_empty() {
@@ -287,7 +304,8 @@ pub fn explanation_json(explanation: &v1::ExplainCourseGradeResponse) -> Value {
     json!({
         "student": json::person(explanation.student.as_ref()), "total": json::total(explanation.total.as_ref()),
         "reached": explanation.reached.as_ref().map(row), "next": explanation.next.as_ref().map(row),
-        "open": explanation.open, "outlook": explanation.outlook.iter().map(range).collect::<Vec<_>>(),
+        "open": explanation.open, "late": explanation.late,
+        "outlook": explanation.outlook.iter().map(range).collect::<Vec<_>>(),
         "columns": explanation.columns.iter().map(column).collect::<Vec<_>>(),
         "groups": explanation.groups.iter().map(group).collect::<Vec<_>>(), "completed": explanation.completed,
     })

@@ -353,6 +353,7 @@ pub fn total(total: Option<&v1::CourseTotal>) -> Value {
             "current": points(it.current), "current_possible": points(it.current_possible),
             "final": points(it.r#final), "final_possible": points(it.final_possible),
         })),
+        "unmet_excuses": total.unmet_excuses, "empty_groups": total.empty_groups,
         "override_revision": total.override_revision, "override_label": string_or_null(&total.override_label),
     })
 }
@@ -381,7 +382,8 @@ pub fn group(group: &v1::AssignmentGroup) -> Value {
 pub fn policy(policy: &v1::GradingPolicy) -> Value {
     let levels = policy.levels.iter().map(|level| json!({"name": level.name, "from": percent(Some(level.from))}));
     let columns = policy.columns.iter().map(|column| json!({"name": column.name, "formula": column.formula}));
-    let results = policy.results.iter().map(|row| json!({"label": row.label, "condition": row.condition}));
+    let results =
+        policy.results.iter().map(|row| json!({"label": row.label, "condition": row.condition, "passes": row.passes}));
     json!({
         "columns": columns.collect::<Vec<_>>(), "results": results.collect::<Vec<_>>(), "show_points": policy.show_points,
         "levels": levels.collect::<Vec<_>>(), "late": policy.late.map(late_policy),

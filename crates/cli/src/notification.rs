@@ -136,6 +136,12 @@ pub fn summarize(notification: &Notification) -> String {
         NotificationKind::CheckFailed => {
             format!("{} could not be checked", text::count(notification.count, "submission", "submissions"))
         }
+        NotificationKind::GradesCorrected => {
+            format!(
+                "an upgrade corrected {}; see `gradebook final`",
+                text::count(notification.count, "grade", "grades")
+            )
+        }
         NotificationKind::CheckerTotal => "the tests exceed their total".into(),
         NotificationKind::Unspecified => String::new(),
     }

@@ -176,7 +176,10 @@ pub fn explain_counted_attempt(counted: &v1::Counted, student: &str) -> String {
 pub fn staff_note(submission: &v1::Submission) -> Option<String> {
     let by_staff = submission.by_staff.as_ref()?;
     let name = by_staff.staff.as_ref().map_or("the staff", |person| person.name.as_str());
-    Some(text::clean(&format!("Submitted by {name} for the student: {}", by_staff.reason)))
+    Some(text::clean(&match &*by_staff.reason {
+        "" => format!("Submitted by {name} for the team."),
+        reason => format!("Submitted by {name} for the student: {reason}"),
+    }))
 }
 
 /// Formats an attempt as text, with its files, grade and comments.

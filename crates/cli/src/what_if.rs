@@ -1,28 +1,43 @@
-//! What-if grades: calculates a student's course grade with hypothetical scores. The calculation runs locally and
-//! matches the server's.
+//! What-if grades: a student's course grade with hypothetical scores.
+//!
+//! The server calculates them. Servers before version 0.4 can't, so for those `calculate` repeats their calculation.
 
 use std::collections::BTreeMap;
 
-use lectern_grading::Mark;
-use lectern_grading::contract::{self, AssignmentInfo};
+use lectern_grading::contract::{self, AssignmentInfo, Outline};
 use lectern_grading::results::CourseRules;
+use lectern_grading::{Edition, Mark};
 use lectern_proto::v1;
 
-/// A course grade calculated from hypothetical scores.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Projection {
-    /// The overall percentages for the course.
-    pub total: v1::CourseTotal,
-    /// The total of each assignment group, in order. The last entry has an empty id and covers assignments without a
-    /// group.
-    pub groups: Vec<v1::GroupTotal>,
-    /// For each assignment, whether its score is dropped from the current grade.
-    pub dropped: Vec<bool>,
+use crate::text;
+
+/// Maps assignment slugs to hypothetical scores, where `None` means no score.
+pub type Scores = BTreeMap<String, Option<i64>>;
+
+/// Converts hypothetical scores for a `ListMyGrades` request.
+pub fn to_request(scores: &Scores) -> Vec<v1::WhatIfScore> {
+    scores.iter().map(|(slug, score)| v1::WhatIfScore { assignment_slug: slug.clone(), score: *score }).collect()
+}
+
+/// Returns the result of hypothetical scores. `grades` are the rows of all pages, and `page` is the last response.
+pub fn projection(grades: &[v1::MyGrade], page: &v1::ListMyGradesResponse, scores: &Scores) -> v1::GradeProjection {
+    page.projection.clone().unwrap_or_else(|| {
+        let policy = page.policy.clone().unwrap_or_default();
+        calculate(&with_not_assigned(grades, &page.not_assigned), &page.groups, &policy, scores)
+    })
+}
+
+/// Says what lateness leaves of the hypothetical scores. Returns `None` if it takes nothing.
+pub fn deductions(projection: &v1::GradeProjection) -> Option<String> {
+    let describe =
+        |it: &v1::WhatIfScore| format!("{} = {}", text::clean(&it.assignment_slug), text::points(it.score()));
+    let scores: Vec<String> = projection.after_deductions.iter().map(describe).collect();
+    (!scores.is_empty()).then(|| format!("After late deductions: {}.", scores.join(", ")))
 }
 
 /// Returns `grades` with the `not_assigned` assignments appended as excused work. Those assignments are for other
 /// sections, but the course's formulas refer to them.
-pub fn with_not_assigned(grades: &[v1::MyGrade], not_assigned: &[v1::GradebookColumn]) -> Vec<v1::MyGrade> {
+fn with_not_assigned(grades: &[v1::MyGrade], not_assigned: &[v1::GradebookColumn]) -> Vec<v1::MyGrade> {
     let excused = not_assigned.iter().map(|column| v1::MyGrade {
         assignment_id: column.assignment_id.clone(),
         assignment_slug: column.slug.clone(),
@@ -41,8 +56,8 @@ pub fn calculate(
     grades: &[v1::MyGrade],
     groups: &[v1::AssignmentGroup],
     policy: &v1::GradingPolicy,
-    hypothetical: &BTreeMap<String, Option<i64>>,
-) -> Projection {
+    hypothetical: &Scores,
+) -> v1::GradeProjection {
     let assignments = grades.iter().map(|row| AssignmentInfo {
         assignment_id: &row.assignment_id,
         slug: &row.assignment_slug,
@@ -56,16 +71,19 @@ pub fn calculate(
         Mark {
             score,
             excused: row.excused,
+            not_assigned: false,
             done: row.attempts > 0 || (score.is_some() && !is_automatic),
             late: row.late,
         }
     };
-    let rules = CourseRules::new(policy, groups, &assignments.clone().collect::<Vec<_>>());
-    let totals = contract::plan(groups, assignments).totals(&grades.iter().map(mark).collect::<Vec<_>>());
-    Projection {
-        total: rules.grade(&totals, None).total,
-        groups: contract::group_totals(groups, &totals),
-        dropped: totals.dropped,
+    let outline = Outline { edition: Edition::Level10, ..Outline::new(groups, &assignments.collect::<Vec<_>>()) };
+    let totals = outline.plan().totals(&grades.iter().map(mark).collect::<Vec<_>>());
+    let dropped = grades.iter().zip(&totals.dropped).filter(|(_, dropped)| **dropped);
+    v1::GradeProjection {
+        total: Some(CourseRules::of(policy, &outline).grade(&totals, None).total),
+        group_totals: contract::group_totals(groups, &totals),
+        dropped: dropped.map(|(row, _)| row.assignment_slug.clone()).collect(),
+        after_deductions: Vec::new(),
     }
 }
 
@@ -106,14 +124,14 @@ mod tests {
                 .collect();
             calculate(&grades, std::slice::from_ref(&group), &policy, &hypothetical)
         };
-        let actual = with(&[]);
-        assert_eq!((actual.total.current, actual.total.current_level.as_str()), (Some(8_000), "F"));
-        assert_eq!(actual.dropped, [false, true, false]);
-        let projected = with(&[("hw3", Some(10))]);
-        assert_eq!((projected.total.current, projected.total.current_level.as_str()), (Some(9_000), "A"));
-        assert_eq!(with(&[("hw1", None)]).total.current, Some(2_000), "the last score is never dropped");
+        let actual = with(&[]).total.unwrap();
+        assert_eq!((actual.current, actual.current_level.as_str()), (Some(8_000), "F"));
+        assert_eq!(with(&[]).dropped, ["hw2"]);
+        let projected = with(&[("hw3", Some(10))]).total.unwrap();
+        assert_eq!((projected.current, projected.current_level.as_str()), (Some(9_000), "A"));
+        assert_eq!(with(&[("hw1", None)]).total.unwrap().current, Some(2_000), "the last score is never dropped");
         let excused = [v1::MyGrade { excused: true, ..row("hw1", None) }];
         let hypothetical = BTreeMap::from([("hw1".to_owned(), Some(POINT))]);
-        assert_eq!(calculate(&excused, &[], &policy, &hypothetical).total.current, None);
+        assert_eq!(calculate(&excused, &[], &policy, &hypothetical).total.unwrap().current, None);
     }
 }

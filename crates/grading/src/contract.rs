@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use lectern_proto::internal::v1::FormulaBindings;
 use lectern_proto::v1::{AssignmentGroup, CourseTotal, GradingPolicy, GroupTotal};
 
-use crate::{Level, Percent, Plan, Rules, Scheme, SchemeError, Totals, Weighting};
+use crate::{Edition, Level, Percent, Plan, Rules, Scheme, SchemeError, Totals, Weighting};
 
 /// The properties of an assignment that affect the course grade.
 #[derive(Clone, Copy, Debug)]
@@ -18,6 +19,39 @@ pub struct AssignmentInfo<'a> {
     pub group_id: &'a str,
     /// The points possible.
     pub possible: i64,
+}
+
+/// Everything in a course that its grading rules refer to.
+#[derive(Clone, Debug, Default)]
+pub struct Outline<'a> {
+    /// The assignment groups, oldest first.
+    pub groups: &'a [AssignmentGroup],
+    /// The published and unpublished assignments, oldest first.
+    pub assignments: Vec<AssignmentInfo<'a>>,
+    /// The ids of the unpublished assignments.
+    pub drafts: BTreeSet<&'a str>,
+    /// Each assignment's slug and prerequisite, if it has one.
+    pub prerequisites: Vec<(&'a str, &'a str)>,
+    /// What the formulas were bound to.
+    pub bindings: FormulaBindings,
+    /// The version of the calculation.
+    pub edition: Edition,
+}
+
+impl<'a> Outline<'a> {
+    /// Describes a course whose assignments are all published.
+    pub fn new(groups: &'a [AssignmentGroup], assignments: &[AssignmentInfo<'a>]) -> Self {
+        Self { groups, assignments: assignments.to_vec(), ..Self::default() }
+    }
+
+    /// Builds the grading plan for the published assignments.
+    pub fn plan(&self) -> Plan {
+        plan(self.groups, self.published()).with_edition(self.edition)
+    }
+
+    pub(crate) fn published(&self) -> impl Iterator<Item = AssignmentInfo<'a>> {
+        self.assignments.iter().copied().filter(|it| !self.drafts.contains(it.assignment_id))
+    }
 }
 
 /// Builds the grading plan for a course from its groups and assignments.

@@ -3,13 +3,16 @@
 use num_bigint::BigUint;
 use num_rational::Ratio;
 
-use crate::Percent;
 use crate::drops::{self, Counted};
+use crate::{Edition, Percent};
+
+/// A weight of 100 %.
+const FULL_WEIGHT: u64 = 10_000;
 
 /// The grading rules of an assignment group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Rules {
-    /// The weight relative to the other groups, in any unit. 0 means no weight.
+    /// The weight relative to the other groups, in hundredths of a percent. 0 means no weight.
     pub weight: u32,
     /// The number of lowest scores to drop.
     pub drop_lowest: u32,
@@ -92,11 +95,16 @@ impl Share {
 impl Course {
     /// Calculates a student's totals from their results in each group.
     pub fn calculate(groups: &[Group]) -> Self {
+        Self::calculate_as(groups, Edition::Current)
+    }
+
+    pub(crate) fn calculate_as(groups: &[Group], edition: Edition) -> Self {
         let totals: Vec<GroupTotals> = groups
             .iter()
-            .map(|group| GroupTotals { current: tally(group, false), r#final: tally(group, true) })
+            .map(|group| GroupTotals { current: tally(group, false, edition), r#final: tally(group, true, edition) })
             .collect();
         let rules: Vec<Rules> = groups.iter().map(|group| group.rules).collect();
+        let total = if edition == Edition::Level10 { level10_total } else { total };
         let exact_current = total(&rules, &totals, |group| &group.current);
         let exact_final = total(&rules, &totals, |group| &group.r#final);
         let (current, r#final) = (exact_current.rounded(), exact_final.rounded());
@@ -105,7 +113,7 @@ impl Course {
 }
 
 /// Sums a group's scores after applying its drop rules. Ungraded work is skipped unless `ungraded_as_zero` is set.
-fn tally(group: &Group, ungraded_as_zero: bool) -> Tally {
+fn tally(group: &Group, ungraded_as_zero: bool, edition: Edition) -> Tally {
     let counts = |work: &Work| !work.excused && (ungraded_as_zero || work.score.is_some());
     let indexes: Vec<usize> = (0..group.work.len()).filter(|at| counts(&group.work[*at])).collect();
     let counted: Vec<Counted> = indexes
@@ -116,7 +124,8 @@ fn tally(group: &Group, ungraded_as_zero: bool) -> Tally {
         })
         .collect();
     let Rules { drop_lowest, drop_highest, .. } = group.rules;
-    let dropped = drops::dropped(&counted, drop_lowest as usize, drop_highest as usize);
+    let choose = if edition == Edition::Level10 { drops::dropped } else { drops::dropped_jointly };
+    let dropped = choose(&counted, drop_lowest as usize, drop_highest as usize);
     let mut tally = Tally::default();
     for (at, work) in counted.iter().enumerate() {
         if dropped.binary_search(&at).is_err() {
@@ -154,9 +163,39 @@ impl WeightedSum {
 
 /// Combines the group totals into a course percentage.
 ///
-/// A bonus group's weight is relative to the total weight of all regular groups, graded or not. For example, if the
-/// regular weights sum to 100, full marks in a bonus group of weight 5 always add 5 %.
+/// Full marks in a bonus group add its weight, and higher scores add no more. If the regular weights sum to more than
+/// 100 %, the bonus is scaled down like them. In a course without weights, a bonus without a weight adds its points.
 fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Share {
+    let groups = || rules.iter().zip(groups.iter().map(tally));
+    let regular = || groups().filter(|(rules, _)| !rules.bonus);
+    let regular_weight: u64 = regular().map(|(rules, _)| u64::from(rules.weight)).sum();
+    let regular_points: i64 = regular().map(|(_, tally)| tally.possible).sum();
+    let unsigned = |points: i64| u128::from(points.max(0).unsigned_abs());
+    let mut share = if regular_weight == 0 {
+        let score = groups().filter(|(rules, _)| rules.weight == 0).map(|(_, tally)| tally.score).sum();
+        Share { numerator: unsigned(score).into(), denominator: unsigned(regular_points).into() }
+    } else {
+        let sum = WeightedSum::of(regular().map(|(rules, tally)| (rules.weight, tally)));
+        Share { numerator: sum.numerator, denominator: sum.denominator * sum.total_weight }
+    };
+    for (rules, tally) in groups().filter(|(rules, _)| rules.bonus && rules.weight > 0) {
+        let most = Ratio::new(u128::from(rules.weight), regular_weight.max(FULL_WEIGHT).into());
+        let earned = match tally.possible {
+            0 if regular_weight == 0 && regular_points > 0 => {
+                Ratio::new(unsigned(tally.score), unsigned(regular_points))
+            }
+            0 => continue,
+            possible => most * Ratio::new(unsigned(tally.score), unsigned(possible)),
+        };
+        let (numerator, denominator) = earned.min(most).into_raw();
+        share.numerator = share.numerator * denominator + &share.denominator * numerator;
+        share.denominator *= denominator;
+    }
+    share
+}
+
+/// The course percentage of [`Edition::Level10`], in which a bonus can add more than its weight.
+fn level10_total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Share {
     let groups = || rules.iter().zip(groups.iter().map(tally));
     let regular_weight: u64 = rules.iter().filter(|rules| !rules.bonus).map(|rules| u64::from(rules.weight)).sum();
     if regular_weight == 0 {
@@ -189,7 +228,7 @@ mod tests {
     }
 
     fn group(weight: u32, drop_lowest: u32, work: Vec<Work>) -> Group {
-        Group { rules: Rules { weight, drop_lowest, ..Rules::default() }, work }
+        Group { rules: Rules { weight: weight * 100, drop_lowest, ..Rules::default() }, work }
     }
 
     fn totals(groups: &[Group]) -> (String, String) {
@@ -256,7 +295,7 @@ mod tests {
             "the bonus adds 5 % before the exam is graded"
         );
         assert_eq!(totals(&[bonus(Some(10))]), both("none", "none"), "a bonus alone gives no total");
-        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 20)]), bonus(Some(2))]), both("50.00", "50.00"), "10 of 20");
+        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 20)]), bonus(Some(2))]), both("41.00", "41.00"));
     }
 
     #[test]
@@ -365,20 +404,25 @@ mod tests {
             prop_assert_eq!(course.r#final.map(|percent| i128::from(percent.0)), reference_total(&groups, &r#final));
         }
 
-        /// This property only holds if the highest scores aren't dropped.
+        #[test]
+        fn bonus_adds_at_most_its_weight(mut groups in prop::collection::vec(any_group(), 1..4), mut bonus in any_group()) {
+            let without = Course::calculate(&groups).r#final;
+            bonus.rules = Rules { weight: 500, bonus: true, ..bonus.rules };
+            groups.push(bonus);
+            let with = Course::calculate(&groups).r#final;
+            prop_assert!(without <= with && with <= without.map(|percent| Percent(percent.0 + 500)));
+        }
+
         #[test]
         fn higher_score_never_lowers_total(
             mut groups in prop::collection::vec(any_group(), 1..4),
             more in 1_i64..20,
             place: prop::sample::Index,
         ) {
-            for group in &mut groups {
-                group.rules.drop_highest = 0;
-            }
             // Without weights, a group's share of the total depends on which work is dropped. To keep the share fixed,
             // make every assignment in the group worth the same number of points.
             if groups.len() > 1 && groups.iter().all(|group| group.rules.weight == 0) {
-                for group in groups.iter_mut().filter(|group| group.rules.drop_lowest > 0) {
+                for group in groups.iter_mut().filter(|group| group.rules.drop_lowest + group.rules.drop_highest > 0) {
                     let alike = group.work.first().map_or(0, |work| work.possible);
                     group.work.iter_mut().for_each(|work| work.possible = alike);
                 }

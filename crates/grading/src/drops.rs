@@ -36,6 +36,34 @@ pub fn dropped(works: &[Counted], lowest: usize, highest: usize) -> Vec<usize> {
     candidates.into_iter().filter(|at| kept.binary_search(at).is_err()).collect()
 }
 
+/// Like [`dropped`], but chooses the lowest scores for the best result after the highest are dropped too. Choosing the
+/// two sets one after the other can turn a higher score into a lower result, if the points possible differ.
+///
+/// This is strategy iteration (Hoffman and Karp): rank the scores at the current ratio, drop the lowest, and let the
+/// highest be chosen again, until the ratio stops rising.
+pub fn dropped_jointly(works: &[Counted], lowest: usize, highest: usize) -> Vec<usize> {
+    let mut best = dropped(works, lowest, highest);
+    if lowest == 0 || best.len() <= lowest {
+        return best;
+    }
+    let candidates: Vec<usize> =
+        (0..works.len()).filter(|at| works[*at].possible > 0 && !works[*at].never_drop).collect();
+    let ratio =
+        |dropped: &[usize]| sums((0..works.len()).filter(|at| dropped.binary_search(at).is_err()).map(|at| &works[at]));
+    loop {
+        let (score, possible) = ratio(&best);
+        let mut ranked = candidates.clone();
+        ranked.sort_by_key(|at| i128::from(works[*at].score) * possible - i128::from(works[*at].possible) * score);
+        let kept = keep(works, ranked.split_off(lowest), best.len() - lowest, 0, Goal::Minimise);
+        let next: Vec<usize> = candidates.iter().copied().filter(|at| kept.binary_search(at).is_err()).collect();
+        let (next_score, next_possible) = ratio(&next);
+        if next_score * possible <= score * next_possible {
+            return best;
+        }
+        best = next;
+    }
+}
+
 /// Whether to maximise or minimise the ratio of the kept scores.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Goal {
@@ -175,6 +203,18 @@ mod tests {
 
     proptest! {
         #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
+
+        #[test]
+        fn higher_score_never_lowers_what_remains(
+            mut works in prop::collection::vec(any_work(30), 3..7),
+            more in 1_i64..5,
+            lowest in 1_usize..3,
+        ) {
+            let (score, possible) = remaining(&works, &dropped_jointly(&works, lowest, 1));
+            works[0].score += more;
+            let (new_score, new_possible) = remaining(&works, &dropped_jointly(&works, lowest, 1));
+            prop_assert!(new_score * possible >= score * new_possible);
+        }
 
         // Small values exercise ties, and large values exercise the biggest products.
         #[test]

@@ -1,8 +1,7 @@
 //! Grade calculation. This crate does all the adding, dropping, weighting and rounding of scores, and maps the results
 //! to letter grades.
 //!
-//! The cluster and the client programs both use this crate, so a student's "what if" preview runs the same code as the
-//! real grade. All functions are pure.
+//! Real grades, previews and forecasts all come from this crate. All functions are pure.
 //!
 //! Start with `Plan`, which describes a course's assignment groups and calculates each student's `Totals`. `Scheme`
 //! maps percentages to letter grades, `late_rule` calculates late deductions, and `contract` converts to and from API
@@ -37,6 +36,7 @@ pub mod curve;
 pub mod decimal;
 pub mod derive;
 pub mod drops;
+mod edition;
 pub mod formula;
 pub mod late;
 pub mod late_quote;
@@ -51,6 +51,7 @@ pub mod scheme;
 pub mod statistics;
 
 pub use course::{Course, Group, GroupTotals, Rules, Tally, Work};
+pub use edition::Edition;
 pub use percent::Percent;
 pub use plan::{Mark, Plan, Totals, Weighting};
 pub use scheme::{Level, Scheme, SchemeError};

@@ -1,5 +1,6 @@
 //! A course's grading structure, built once and reused to calculate each student's totals.
 
+use crate::Edition;
 use crate::course::{Course, Group, Rules, Work};
 
 /// How an assignment counts towards the course grade.
@@ -15,19 +16,27 @@ pub struct Weighting {
 }
 
 /// A student's result for an assignment.
+#[allow(clippy::struct_excessive_bools, reason = "independent facts")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mark {
     /// The effective score, or `None` if ungraded.
     pub score: Option<i64>,
     /// Whether the student is excused from the assignment.
     pub excused: bool,
-    /// Whether the student did the work: they submitted it, or a person gave it a score.
+    /// Whether the assignment is only for other students. `excused` is then set too.
+    pub not_assigned: bool,
+    /// Whether the student did the work: they submitted it, or a person gave it credit.
     pub done: bool,
     /// Whether the work counts as late.
     pub late: bool,
 }
 
 impl Mark {
+    /// Returns true if the student has the assignment, but is excused from it.
+    pub fn is_excused(&self) -> bool {
+        self.excused && !self.not_assigned
+    }
+
     /// Returns true if the work counts but has no score.
     pub fn is_open(&self) -> bool {
         self.score.is_none() && !self.excused
@@ -43,6 +52,7 @@ pub struct Plan {
     groups: Vec<Group>,
     /// For each assignment, the index of its group and its index within that group.
     positions: Vec<(usize, usize)>,
+    edition: Edition,
 }
 
 /// A student's totals, and which of their assignments were dropped.
@@ -72,7 +82,11 @@ impl Plan {
                 (at, groups[at].work.len() - 1)
             })
             .collect();
-        Self { groups, positions }
+        Self { groups, positions, edition: Edition::Current }
+    }
+
+    pub(crate) fn with_edition(self, edition: Edition) -> Self {
+        Self { edition, ..self }
     }
 
     /// Calculates a student's totals. Panics unless `marks` has exactly one entry per assignment.
@@ -82,7 +96,7 @@ impl Plan {
             let work = &mut self.groups[*group].work[*at];
             (work.score, work.excused) = (mark.score, mark.excused);
         }
-        let course = Course::calculate(&self.groups);
+        let course = Course::calculate_as(&self.groups, self.edition);
         let dropped = |is_final: bool| {
             self.positions
                 .iter()

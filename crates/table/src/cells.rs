@@ -3,7 +3,7 @@
 use unicode_normalization::UnicodeNormalization as _;
 
 /// The characters that make a spreadsheet treat a cell as a formula.
-const FORMULA_PREFIXES: [char; 4] = ['=', '+', '-', '@'];
+pub(crate) const FORMULA_PREFIXES: [char; 4] = ['=', '+', '-', '@'];
 
 /// Cleans up a cell's text.
 ///

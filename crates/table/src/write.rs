@@ -1,14 +1,30 @@
 //! Writes CSV files in UTF-8.
 
-use csv::WriterBuilder;
+use crate::cells::FORMULA_PREFIXES;
 
 /// Encodes rows as CSV. The rows may have different lengths.
 pub fn to_csv<R: AsRef<[String]>>(delimiter: u8, rows: &[R]) -> Vec<u8> {
-    let mut writer = WriterBuilder::new().delimiter(delimiter).flexible(true).from_writer(Vec::new());
-    for row in rows {
-        writer.write_record(row.as_ref()).expect("writing to memory cannot fail");
+    let mut csv = Vec::new();
+    for row in rows.iter().map(AsRef::as_ref) {
+        let cells: Vec<Vec<u8>> = row.iter().map(|cell| quote(cell, delimiter).into_bytes()).collect();
+        let line = cells.join(&delimiter);
+        // Readers skip an empty line.
+        csv.extend(if line.is_empty() { b"\"\"".to_vec() } else { line });
+        csv.push(b'\n');
     }
-    writer.into_inner().expect("writing to memory cannot fail")
+    csv
+}
+
+/// Quotes a cell if CSV requires it. Also quotes a cell such as `Al;=3+3`, because a spreadsheet that splits at another
+/// delimiter would find a formula in it. The `csv` crate can't quote single cells.
+fn quote(cell: &str, delimiter: u8) -> String {
+    let hides_formula =
+        cell.split([',', ';', '\t']).skip(1).any(|part| part.trim_start().starts_with(FORMULA_PREFIXES));
+    if hides_formula || cell.contains([char::from(delimiter), '"', '\r', '\n']) {
+        format!("\"{}\"", cell.replace('"', "\"\""))
+    } else {
+        cell.into()
+    }
 }
 
 /// Encodes a header and rows as CSV. Inserts blank lines so that each row appears at its given line number. A line
@@ -32,6 +48,12 @@ pub fn to_csv_preserving_lines(header: &[&str], rows: impl IntoIterator<Item = (
 mod tests {
     use super::*;
     use crate::split;
+
+    #[test]
+    fn quotes_formula_behind_any_delimiter() {
+        let row = ["Al;=3+3", "a;b", "x\t@y", "say \"hi\"", ""].map(String::from);
+        assert_eq!(to_csv(b',', &[row]), b"\"Al;=3+3\",a;b,\"x\t@y\",\"say \"\"hi\"\"\",\n");
+    }
 
     #[test]
     fn preserves_row_line_numbers() {

@@ -13,6 +13,7 @@ use crate::access::gate;
 use crate::handlers;
 use crate::requests::checks;
 use crate::requests::recalculation::catch_up;
+use crate::rules::reach::Permit;
 use crate::rules::recorded_texts::Encoded;
 use crate::rules::{idempotency, mail, settle};
 use crate::store::ids::IdSource;
@@ -140,7 +141,8 @@ fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_
         recalculations: Vec::new(),
         store: &mut *store,
     };
-    let handled = catch_up::before_command(&mut tx, body).and_then(|()| handle(&mut tx, body)).and_then(|response| {
+    let caught_up = catch_up::before_command(&mut tx, body);
+    let handled = caught_up.and_then(|()| Permit::enforce(&mut tx, body, |tx| handle(tx, body))).and_then(|response| {
         settle::batches::start(&mut tx, consent::allows_lowering(body))?;
         mail::mark(&mut tx)?;
         Ok(response)

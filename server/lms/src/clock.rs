@@ -4,7 +4,7 @@
 use lectern_proto::internal::v1::{Advance, ClusterRecord, RaiseFeatureLevel};
 
 use crate::access::context::Tx;
-use crate::rules::{deletion, idempotency, outage};
+use crate::rules::{deletion, grade_review, idempotency, outage};
 use crate::store::overlay::Overlay;
 use crate::store::refusal::Result;
 use crate::store::{StoreResult, encode, levels, lookup, tables};
@@ -31,6 +31,9 @@ pub(crate) fn raise_feature_level(tx: &mut Tx<'_, '_>, command: &RaiseFeatureLev
     let mut cluster = lookup::cluster(tx.store)?;
     if cluster.feature_level < levels::COMPLETE_DELETION && command.level >= levels::COMPLETE_DELETION {
         deletion::cleanup::begin(tx);
+    }
+    if cluster.feature_level < levels::BOUND_FORMULAS && command.level >= levels::BOUND_FORMULAS {
+        grade_review::begin(tx)?;
     }
     cluster.feature_level = cluster.feature_level.max(command.level);
     tx.put(tables::Cluster, lookup::CLUSTER_KEY.to_vec(), &cluster);

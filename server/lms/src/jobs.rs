@@ -65,6 +65,7 @@ fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize
         Some(What::Release(release)) => announce_release(tx, time_ms, &release).map(|()| 0),
         Some(What::Recheck(entry)) => deadline_sweep::run(tx, time_ms, &entry),
         Some(What::Recalculation(entry)) => crate::rules::settle::batches::run(tx, entry),
+        Some(What::GradeReview(entry)) => crate::rules::grade_review::run(tx, &entry),
         Some(What::QuizEnd(entry)) => closing::run(tx, &entry).map(|()| 1),
         Some(What::QuizWatch(entry)) => closing::reschedule_batch(tx, &entry),
         Some(What::Regrade(entry)) => regrade::run(tx, &entry),

@@ -53,6 +53,8 @@ mod fixture;
 mod fixture_files;
 #[cfg(test)]
 mod fixture_late;
+#[cfg(test)]
+mod fixture_outline;
 pub mod handlers;
 pub mod jobs;
 #[cfg(test)]

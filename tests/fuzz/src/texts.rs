@@ -132,7 +132,11 @@ pub(crate) fn formula(bytes: &[u8]) {
     marks[1].excused = true;
     let mut plan = contract::plan(&groups, assignments.into_iter());
     let rules = CourseRules::new(&policy, &groups, &assignments);
-    let explained = rules.explain(&mut plan, &marks, &[4]).columns.into_iter().flat_map(|column| column.values);
+    let explained = rules
+        .explain(&mut plan, &marks, &[results::OpenWork::on_time(4)])
+        .columns
+        .into_iter()
+        .flat_map(|column| column.values);
     for value in explained.chain(rules.grade(&plan.totals(&marks), Some(Percent::FULL)).columns) {
         assert_eq!(value.value.is_some(), value.problem.is_empty());
     }

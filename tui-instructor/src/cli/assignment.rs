@@ -20,7 +20,8 @@ pub enum WorkType {
     Directory,
     /// Work on paper.
     OnPaper,
-    /// No submission.
+    /// No submission: a meeting, which students of other sections can attend as guests.
+    #[value(alias = "meeting")]
     None,
     /// A quiz.
     Quiz,

@@ -4,7 +4,7 @@
 use lectern_cli::args::CourseArg;
 use lectern_cli::course_grade::{self, one_line};
 use lectern_cli::table::{cut, keep};
-use lectern_cli::{Error, Result, Session, format, input, json, pages, text};
+use lectern_cli::{Error, Result, Session, format, input, json, output, pages, text};
 use lectern_client::Code;
 use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
@@ -16,7 +16,7 @@ use crate::cli::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultComma
 
 pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
     let (change, name, formula) = match command {
-        ColumnCommand::List { course } => return show_columns(&get(&course, session).await?, session),
+        ColumnCommand::List { course } => return print(&course, show_columns, session).await,
         ColumnCommand::Set { change, name, formula } => (change, name, formula),
         ColumnCommand::Cap { change, name, formula, max } => {
             (change, name, templates::cap(&formula, &text::points(max)))
@@ -44,7 +44,7 @@ pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
 
 pub async fn result(command: ResultCommand, session: &Session) -> Result<()> {
     let (change, rows) = match command {
-        ResultCommand::Show { course } => return show_results(&get(&course, session).await?, session),
+        ResultCommand::Show { course } => return print(&course, show_results, session).await,
         ResultCommand::Hurdle { change, part, percent, otherwise } => {
             let edit = |policy: &mut v1::GradingPolicy| {
                 add_hurdle(policy, &part, &format::percent_number(percent), otherwise.as_deref());
@@ -101,8 +101,21 @@ pub async fn admission(command: AdmissionCommand, session: &Session) -> Result<(
     })
 }
 
-async fn get(course: &CourseArg, session: &Session) -> Result<v1::GradingPolicy> {
-    Ok(session.call(v1::GetGradingPolicyRequest { course: course.to_string() }).await?.policy.unwrap_or_default())
+/// Prints a part of the grading policy with `show`, and notes what the formulas are bound to.
+async fn print(
+    course: &CourseArg,
+    show: fn(&v1::GradingPolicy, &Session) -> Result<()>,
+    session: &Session,
+) -> Result<()> {
+    let response = session.call(v1::GetGradingPolicyRequest { course: course.to_string() }).await?;
+    show(&response.policy.unwrap_or_default(), session)?;
+    if !session.is_json() {
+        let warnings = response.rule_warnings.iter().map(|warning| format!("Warning: {warning}."));
+        for note in response.meanings.into_iter().chain(warnings) {
+            output::note(&text::clean(&note));
+        }
+    }
+    Ok(())
 }
 
 /// Applies `edit` to the course's grading policy, saves the policy, and prints it with `show`.
@@ -119,8 +132,10 @@ async fn update(
     edit(&mut policy)?;
     let (policy, revision, reason) = (Some(policy), current.revision, change.reason.reason);
     let request = v1::UpdateGradingPolicyRequest { course, policy, revision, reason, lower: false };
-    let Some(response) = rule_change::apply(request, change.consent, session).await? else { return Ok(()) };
-    show(&response.policy.unwrap_or_default(), session)
+    if rule_change::apply(request, change.consent, session).await?.is_none() {
+        return Ok(());
+    }
+    print(&change.course, show, session).await
 }
 
 fn require_column(policy: &v1::GradingPolicy, name: &str) -> Result<()> {

@@ -214,6 +214,14 @@ async fn show(args: &RuleOwnerArgs, session: &Session) -> Result<()> {
 }
 
 async fn list_balances(course: &str, student: &str, section: &SectionArg, session: &Session) -> Result<()> {
+    let first = v1::ListAllowancesRequest { course: course.into(), page_size: 1, ..Default::default() };
+    if session.call(first).await?.withheld {
+        return Err(Error::refused(
+            Code::PermissionDenied,
+            "WRONG_ROLE",
+            "only instructors see balances during anonymous grading",
+        ));
+    }
     let all = pages::all(session, |page_token| v1::ListAllowancesRequest {
         course: course.into(),
         user: student.into(),

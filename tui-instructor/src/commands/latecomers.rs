@@ -25,9 +25,8 @@ pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Sess
         return Ok(None);
     }
     let now_ms = text::now_ms();
-    let due = due_dates(course, session).await?;
-    let mut past_due: Vec<(i64, &str)> =
-        due.iter().filter(|(_, at_ms)| **at_ms < now_ms).map(|(slug, at_ms)| (*at_ms, &**slug)).collect();
+    let deadlines = Deadlines::fetch(course, |_| true, session).await?;
+    let mut past_due: Vec<(i64, &str)> = deadlines.earliest().filter(|(at_ms, _)| *at_ms < now_ms).collect();
     if past_due.is_empty() {
         return Ok(None);
     }
@@ -44,16 +43,79 @@ pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Sess
     Ok(Some(Note { file: course.into(), message, ..Note::default() }))
 }
 
-/// Returns the due dates of a course's published assignments, keyed by slug.
-async fn due_dates(course: &str, session: &Session) -> Result<BTreeMap<String, i64>> {
-    let request =
-        |page_token| v1::ListAssignmentsRequest { course: course.to_owned(), page_token, ..Default::default() };
-    let assignments = pages::all(session, request).await?;
-    let due = assignments.into_iter().filter_map(|assignment| {
-        let settings = assignment.settings.filter(|settings| settings.published)?;
-        Some((assignment.slug, settings.due_at_ms?))
-    });
-    Ok(due.collect())
+/// When a course's published assignments were over.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Deadlines {
+    /// The due dates, by slug.
+    due: BTreeMap<String, i64>,
+    /// For meetings without a due date, when attendance was first taken, by slug and section.
+    met: BTreeMap<String, BTreeMap<String, i64>>,
+}
+
+impl Deadlines {
+    /// Fetches the deadlines of the assignments whose slugs are wanted.
+    pub async fn fetch(course: &str, is_wanted: impl Fn(&str) -> bool, session: &Session) -> Result<Self> {
+        let request =
+            |page_token| v1::ListAssignmentsRequest { course: course.to_owned(), page_token, ..Default::default() };
+        let mut deadlines = Self::default();
+        for assignment in pages::all(session, request).await? {
+            let Some(settings) = assignment.settings.filter(|it| it.published && is_wanted(&assignment.slug)) else {
+                continue;
+            };
+            let is_meeting =
+                settings.submission_types().all(|kind| kind == v1::SubmissionType::None) && !assignment.has_rubric;
+            if let Some(due_at_ms) = settings.due_at_ms {
+                deadlines.due.insert(assignment.slug, due_at_ms);
+            } else if is_meeting && assignment.counts.is_some_and(|counts| counts.graded > 0) {
+                let rows = attendance(course, &assignment.slug, session).await?;
+                deadlines.met.insert(assignment.slug, meeting_times(rows));
+            }
+        }
+        Ok(deadlines)
+    }
+
+    /// Returns true if a meeting without a due date took place in the student's section before the student joined.
+    pub fn met_before(&self, slug: &str, student: &v1::Enrollment) -> bool {
+        let sections = std::iter::once(&student.section).chain(&student.more_sections);
+        let last = sections.filter_map(|section| self.met.get(slug)?.get(section)).max();
+        last.is_some_and(|at_ms| *at_ms < student.created_at_ms)
+    }
+
+    fn earliest(&self) -> impl Iterator<Item = (i64, &str)> {
+        let met = self.met.iter().filter_map(|(slug, times)| Some((slug, times.values().min()?)));
+        self.due.iter().chain(met).map(|(slug, at_ms)| (*at_ms, &**slug))
+    }
+}
+
+/// Returns a meeting's attendance. Servers before version 0.3 have none.
+async fn attendance(course: &str, slug: &str, session: &Session) -> Result<Vec<v1::AttendanceRow>> {
+    let mut request =
+        v1::ListAttendanceRequest { course: course.into(), assignment: slug.into(), ..Default::default() };
+    let mut rows = Vec::new();
+    loop {
+        let page = match session.call(request.clone()).await {
+            Err(error) if error.is_unknown_call() => return Ok(rows),
+            page => page?,
+        };
+        rows.extend(page.rows);
+        if page.next_page_token.is_empty() {
+            return Ok(rows);
+        }
+        request.page_token = page.next_page_token;
+    }
+}
+
+/// Returns when each section first had its attendance taken. A guest counts for the section that they visited.
+fn meeting_times(rows: Vec<v1::AttendanceRow>) -> BTreeMap<String, i64> {
+    let mut times = BTreeMap::new();
+    for row in rows {
+        let Some(at_ms) = row.marked_at_ms else { continue };
+        for section in if row.guest_in.is_empty() { row.sections } else { vec![row.guest_in] } {
+            let first = times.entry(section).or_insert(at_ms);
+            *first = at_ms.min(*first);
+        }
+    }
+    times
 }
 
 /// Excuses students from assignments that were due before the students joined. An empty `users` means all students.
@@ -79,7 +141,7 @@ pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session
 }
 
 async fn find_missed_work(course: &CourseArg, users: &[String], session: &Session) -> Result<Excused> {
-    let due = due_dates(&course.to_string(), session).await?;
+    let deadlines = Deadlines::fetch(&course.to_string(), |_| true, session).await?;
     let book = gradebook::fetch_all(course, session).await?;
     let members = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
         course: course.to_string(),
@@ -87,8 +149,8 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
         ..Default::default()
     })
     .await?;
-    let joined: BTreeMap<String, i64> =
-        members.into_iter().filter_map(|member| Some((member.person?.user_id, member.created_at_ms))).collect();
+    let members: BTreeMap<String, v1::Enrollment> =
+        members.into_iter().filter_map(|member| Some((member.person.clone()?.user_id, member))).collect();
     let matches_user =
         |student: &v1::PersonRef, user: &str| student.user_id == user || user.eq_ignore_ascii_case(&student.username);
     for user in users {
@@ -100,16 +162,41 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
     for row in &book.rows {
         let Some(student) = &row.student else { continue };
         let names_student = |user: &String| matches_user(student, user);
-        let joined_at_ms = joined.get(&student.user_id).copied().unwrap_or(i64::MIN);
+        let Some(member) = members.get(&student.user_id) else { continue };
         if !users.is_empty() && !users.iter().any(names_student) {
             continue;
         }
         for (column, cell) in book.columns.iter().zip(&row.cells) {
-            let due_before_joining = due.get(&column.slug).is_some_and(|due_at_ms| *due_at_ms < joined_at_ms);
+            let due_before_joining =
+                deadlines.due.get(&column.slug).is_some_and(|due_at_ms| *due_at_ms < member.created_at_ms)
+                    || deadlines.met_before(&column.slug, member);
             if due_before_joining && cell.attempts == 0 && cell.score.is_none() && !cell.excused {
                 excused.entry(column.slug.clone()).or_default().push(student.clone());
             }
         }
     }
     Ok(excused)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn meeting_is_missed_once_the_own_section_has_met() {
+        let row = |section: &str, guest_in: &str, at_ms| v1::AttendanceRow {
+            sections: vec![section.into()],
+            guest_in: guest_in.into(),
+            marked_at_ms: at_ms,
+            ..Default::default()
+        };
+        let rows = vec![row("A", "", Some(10)), row("B", "A", Some(11)), row("B", "", Some(30)), row("C", "", None)];
+        let deadlines = Deadlines { met: [("week1".into(), meeting_times(rows))].into(), ..Deadlines::default() };
+        let joiner =
+            |section: &str| v1::Enrollment { section: section.into(), created_at_ms: 20, ..Default::default() };
+        assert_eq!(
+            ["A", "B", "C"].map(|section| deadlines.met_before("week1", &joiner(section))),
+            [true, false, false]
+        );
+    }
 }

@@ -109,7 +109,7 @@ pub fn set_scheme(policy: &mut v1::GradingPolicy, text: &str) -> std::result::Re
             return Err("levels go from high to low".into());
         }
         let condition = if from == 0 { String::new() } else { format!("{POINTS_CONDITION}{}", text::points(from)) };
-        policy.results.push(v1::ResultRow { label: name.into(), condition });
+        policy.results.push(v1::ResultRow { label: name.into(), condition, passes: None });
         previous = from;
     }
     if previous != 0 {

@@ -6,6 +6,7 @@ use lectern_items::format_span;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
+use super::latecomers::Deadlines;
 use super::section_of;
 
 /// The reason recorded in the audit trail when a student is excused from work that was due before they joined.
@@ -24,6 +25,8 @@ pub struct StudentReport {
     pub allowances: Vec<v1::AllowanceBalance>,
     /// The threads that the student started.
     pub threads: Vec<v1::Thread>,
+    /// When the meetings took place for which the student has no score.
+    pub deadlines: Deadlines,
 }
 
 /// A student's state in one assignment.
@@ -70,7 +73,8 @@ impl StudentReport {
     pub fn missed_before_joining(&self) -> Vec<&StudentWork> {
         let is_missed = |work: &&StudentWork| {
             let cell = &work.cell;
-            work.dates.due_at_ms.is_some_and(|due| due < self.enrollment.created_at_ms)
+            (work.dates.due_at_ms.is_some_and(|due| due < self.enrollment.created_at_ms)
+                || self.deadlines.met_before(&work.column.slug, &self.enrollment))
                 && cell.attempts == 0
                 && cell.score.is_none()
                 && !cell.excused
@@ -134,6 +138,12 @@ pub async fn fetch(course: &str, user: &str, session: &Session) -> Result<Studen
     let user_id = report.enrollment.person.clone().unwrap_or_default().user_id;
     let request = v1::ListAllowancesRequest { course: course.into(), user: user_id.clone(), ..Default::default() };
     report.allowances = session.call(request).await?.students.pop().unwrap_or_default().allowances;
+    let undated =
+        report.work.iter().filter(|it| it.dates.due_at_ms.is_none() && it.cell.score.is_none() && !it.cell.excused);
+    let undated: Vec<String> = undated.map(|work| work.column.slug.clone()).collect();
+    if !undated.is_empty() {
+        report.deadlines = Deadlines::fetch(course, |slug| undated.iter().any(|it| it == slug), session).await?;
+    }
     let request = |page_token| v1::ListThreadsRequest {
         course: course.to_owned(),
         page_size: 500,

@@ -93,6 +93,12 @@ impl Sources<'_> {
         if contract::is_set_by_hand(&total) {
             notes.push("set by hand".to_owned());
         }
+        if !total.unmet_excuses.is_empty() {
+            notes.push(format!("excused from {} at a cost", total.unmet_excuses.join(" and ")));
+        }
+        if !row.correction.is_empty() {
+            notes.push(format!("corrected from {}", text::clean(&row.correction)));
+        }
         for extension in &row.open_extensions {
             notes.push(format!("extension for {}", self.describe_extension(extension)));
         }

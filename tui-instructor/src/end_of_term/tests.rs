@@ -124,11 +124,26 @@ fn report_warns_if_formula_uses_unpublished_assignment() {
         settings: Some(v1::AssignmentSettings::default()),
         ..Default::default()
     };
-    let row = v1::ResultRow { label: "pass".into(), condition: "max(exam, retake) >= 5".into() };
+    let row = v1::ResultRow { label: "pass".into(), condition: "max(exam, retake) >= 5".into(), passes: None };
     let policy = v1::GradingPolicy { results: vec![row], ..Default::default() };
     let (book, assignments) = (book(posted()), [draft("retake"), draft("max"), draft("other")]);
     let sources =
         Sources { book: &book, assignments: &assignments, policy: Some(&policy), home: None, time_requests: 0 };
     let expected = "Not due yet, and counted as 0: retake (in a formula, but not published).";
     assert_eq!(sources.report().summary(" ").as_deref(), Some(expected));
+}
+
+#[test]
+fn report_lists_excuses_corrections_and_rules_that_do_not_fit() {
+    let settings = Some(v1::AssignmentGroupSettings { weight: 500, bonus: true, ..Default::default() });
+    let mut book = book(posted());
+    book.groups = vec![v1::AssignmentGroup { group_id: "extra".into(), settings, ..Default::default() }];
+    assert_eq!(summary(&book), "", "the weight of a bonus leaves other work counted");
+    book.rule_warnings = vec!["exams (no work)".into()];
+    book.rows[0].total = Some(v1::CourseTotal { unmet_excuses: vec!["essay".into()], ..Default::default() });
+    book.rows[1].correction = "70.00 A to 70.00 C".into();
+    let expected = "Check the grading rules: exams (no work). \
+                    Excused, but the formulas don't make up for it: ada (essay). \
+                    Corrected by the upgrade to version 0.4: bob (70.00 A to 70.00 C).";
+    assert_eq!(summary(&book), expected);
 }

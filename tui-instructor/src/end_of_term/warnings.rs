@@ -30,6 +30,9 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
             "The export is blocked, because these grades cannot be calculated",
             not_calculable(sources.book),
         ),
+        ("rules", "Check the grading rules", sources.book.rule_warnings.iter().map(|it| text::clean(it)).collect()),
+        ("unmet_excuses", "Excused, but the formulas don't make up for it", students(sources.book, unmet_excuses)),
+        ("corrected", "Corrected by the upgrade to version 0.4", students(sources.book, |row| row.correction.clone())),
         ("open_extensions", "Open extensions", open_extensions(sources)),
         ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
@@ -56,6 +59,16 @@ fn join(items: &[String]) -> String {
 
 fn username(row: &v1::GradebookRow) -> &str {
     row.student.as_ref().map_or("", |student| &student.username)
+}
+
+/// Lists the students about whom `detail` has something to say.
+fn students(book: &v1::GetGradebookResponse, detail: fn(&v1::GradebookRow) -> String) -> Vec<String> {
+    let details = book.rows.iter().map(|row| (row, detail(row))).filter(|(_, detail)| !detail.is_empty());
+    details.map(|(row, detail)| format!("{} ({})", username(row), text::clean(&detail))).collect()
+}
+
+fn unmet_excuses(row: &v1::GradebookRow) -> String {
+    row.total.as_ref().map(|total| total.unmet_excuses.join(", ")).unwrap_or_default()
 }
 
 fn not_calculable(book: &v1::GetGradebookResponse) -> Vec<String> {
@@ -141,7 +154,8 @@ fn unweighted(
     book: &v1::GetGradebookResponse,
 ) -> impl Iterator<Item = (&v1::GradebookColumn, Option<&v1::AssignmentGroup>)> {
     let has_weight = |group: &v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
-    let is_weighted = book.groups.iter().any(has_weight);
+    let is_weighted =
+        book.groups.iter().filter_map(|group| group.settings.as_ref()).any(|it| it.weight > 0 && !it.bonus);
     let columns = book.columns.iter().map(|it| (it, book.groups.iter().find(|group| group.group_id == it.group_id)));
     columns.filter(move |(column, group)| is_weighted && !column.in_formula && !group.is_some_and(has_weight))
 }
@@ -154,9 +168,17 @@ fn not_counted(sources: &Sources<'_>) -> Vec<String> {
     });
     let unpublished = sources.assignments.iter().filter(|it| {
         it.settings.as_ref().is_some_and(|settings| !settings.published)
-            && it.counts.is_some_and(|counts| counts.graded + counts.needs_grading > 0)
+            && (it.counts.is_some_and(|counts| counts.graded + counts.needs_grading > 0) || fills_gap(sources.book, it))
     });
     unweighted.chain(unpublished.map(|it| format!("{} (not published)", it.slug))).collect()
+}
+
+/// Returns true if the assignment's group is left out of somebody's grade for lack of work.
+fn fills_gap(book: &v1::GetGradebookResponse, assignment: &v1::Assignment) -> bool {
+    let group_id = assignment.settings.as_ref().map_or("", |settings| &settings.group);
+    let group = book.groups.iter().find(|group| group.group_id == group_id).and_then(|group| group.settings.as_ref());
+    let mut totals = book.rows.iter().filter_map(|row| row.total.as_ref());
+    group.is_some_and(|group| totals.any(|total| total.empty_groups.contains(&group.name)))
 }
 
 fn frozen(book: &v1::GetGradebookResponse) -> Vec<String> {

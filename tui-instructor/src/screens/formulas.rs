@@ -8,11 +8,13 @@ use lectern_grading::results;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::fields::{reason, split_names};
@@ -123,6 +125,19 @@ impl Listing for Formulas {
             }
             _ => None,
         }
+    }
+
+    /// Draws the warnings and what the formulas are bound to below the list.
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(response) = rows.value() else { return rows.view(area, canvas) };
+        let theme = canvas.ctx.theme;
+        let warnings = response.rule_warnings.iter().map(|it| (format!("Warning: {it}."), theme.warn));
+        let notes = warnings.chain(response.meanings.iter().map(|it| (it.clone(), theme.dim)));
+        let lines: Vec<Line<'static>> =
+            notes.flat_map(|(note, style)| text::wrapped(&text::clean(&note), area.width, style)).collect();
+        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
+        rows.view(Rect { height: area.height - height, ..area }, canvas);
+        canvas.lines(Rect { y: area.bottom() - height, height, ..area }, lines);
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

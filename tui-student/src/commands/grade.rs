@@ -51,6 +51,7 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
         lines.extend(late_cost.map(|cost| format!("Late: {cost}.")));
         lines.extend(late_rule::other_balances(&last_page.allowances).map(|left| format!("{left}.")));
         lines.push(total_line(&last_page.total.clone().unwrap_or_default()));
+        lines.extend(last_page.total.iter().flat_map(course_grade::caveats));
         lines.join("\n")
     })
 }
@@ -86,31 +87,37 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
         let message = format!("{course} has no assignment {}", unknown.assignment);
         return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
     }
-    let hypothetical = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
-    let policy = last_page.policy.clone().unwrap_or_default();
-    let counted = what_if::with_not_assigned(&grades, &last_page.not_assigned);
-    let projected = what_if::calculate(&counted, &last_page.groups, &policy, &hypothetical);
+    let scores: what_if::Scores = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
+    let request = v1::ListMyGradesRequest {
+        course: course.to_string(),
+        page_size: 1,
+        what_if: what_if::to_request(&scores),
+        ..Default::default()
+    };
+    let projected = what_if::projection(&grades, &session.call(request).await?, &scores);
+    let then = projected.total.clone().unwrap_or_default();
     let now = last_page.total.clone().unwrap_or_default();
     let value = json!({
-        "now": json::total(Some(&now)), "then": json::total(Some(&projected.total)),
-        "group_totals": projected.groups.iter().map(json::group_total).collect::<Vec<_>>(),
-        "dropped": grades.iter().zip(&projected.dropped).filter(|(_, dropped)| **dropped)
-            .map(|(row, _)| row.assignment_slug.as_str()).collect::<Vec<_>>(),
+        "now": json::total(Some(&now)), "then": json::total(Some(&then)),
+        "group_totals": projected.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
+        "dropped": projected.dropped,
     });
     session.show(value, || {
-        let mut lines = group_lines(&last_page.groups, &projected.groups);
-        if projected.total.current.or(now.current).is_some() {
+        let mut lines = group_lines(&last_page.groups, &projected.group_totals);
+        lines.extend(what_if::deductions(&projected));
+        if then.current.or(now.current).is_some() {
             lines.push(format!(
                 "Your current grade would be {} instead of {}.",
-                current_grade(&projected.total),
+                current_grade(&then),
                 current_grade(&now)
             ));
         }
         lines.push(format!(
             "Your final grade would be {} instead of {} if everything else gets 0.",
-            final_grade(&projected.total),
+            final_grade(&then),
             final_grade(&now)
         ));
+        lines.extend(course_grade::caveats(&then));
         lines.join("\n")
     })
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use lectern_cli::practice::sort_weakest_first;
 use lectern_cli::source::Source;
-use lectern_cli::{Error, Session, offline, pages, starter};
+use lectern_cli::{Error, Session, offline, pages, starter, what_if};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
@@ -182,9 +182,9 @@ reads! {
             None => check_auth(crate::failed_test::submitted_files(&place, attempt, session).await, reply).await?,
         }
     }
-    /// The student's grades in a course.
-    Grades(course: String) => Grades {
-        check_auth(grades(session, course).await, reply).await?
+    /// The student's grades in a course, and the result of any what-if scores.
+    Grades(course: String, scores: what_if::Scores) => Grades {
+        check_auth(grades(session, course, scores).await, reply).await?
     }
     /// An explanation of how the student's course grade was calculated.
     CourseGrade(course: String) => Box<v1::ExplainCourseGradeResponse> {
@@ -302,14 +302,20 @@ async fn teams(session: &Session, course: String, set: String) -> Result<Teams, 
 }
 
 /// Fetches the student's grades and totals for a course.
-async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
+async fn grades(session: &Session, course: String, scores: what_if::Scores) -> Result<Grades, Error> {
     let mut grades = Grades::default();
     let mut page_token = String::new();
     loop {
-        let request = v1::ListMyGradesRequest { course: course.clone(), page_token, ..Default::default() };
+        let request = v1::ListMyGradesRequest {
+            course: course.clone(),
+            page_token,
+            what_if: what_if::to_request(&scores),
+            ..Default::default()
+        };
         let mut page = session.call(request).await?;
         grades.rows.append(&mut page.grades);
         if page.next_page_token.is_empty() {
+            let projection = (!scores.is_empty()).then(|| what_if::projection(&grades.rows, &page, &scores));
             return Ok(Grades {
                 groups: page.groups,
                 group_totals: page.group_totals,
@@ -317,7 +323,7 @@ async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
                 policy: page.policy.unwrap_or_default(),
                 late_days_left: page.late_days_left,
                 allowances: page.allowances,
-                not_assigned: page.not_assigned,
+                what_if: projection.map(|projection| (scores, projection)),
                 ..grades
             });
         }

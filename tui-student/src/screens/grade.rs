@@ -100,7 +100,10 @@ impl GradeScreen {
     }
 
     fn load_grades(&mut self, cx: &mut Cx<'_, Student>) {
-        self.grades.load(cx, Effect::Read(Read::Grades(self.assignment_ref.course.clone())));
+        self.grades.load(
+            cx,
+            Effect::Read(Read::Grades(self.assignment_ref.course.clone(), lectern_cli::what_if::Scores::new())),
+        );
     }
 
     fn load_regrade_requests(&mut self, cx: &mut Cx<'_, Student>) {

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_cli::what_if::{self, Projection};
-use lectern_cli::{course_grade, format, late_rule};
+use lectern_cli::{course_grade, format, late_rule, what_if};
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
@@ -52,7 +51,7 @@ impl GradesTab {
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.list.ask(cx, Effect::Read(Read::Grades(self.course.clone())));
+        self.list.ask(cx, Effect::Read(Read::Grades(self.course.clone(), self.what_if_scores.clone())));
     }
 
     fn open(&self, cx: &mut Cx<'_, Student>) {
@@ -77,22 +76,16 @@ impl GradesTab {
             Ok(score) => {
                 self.what_if_scores.insert(slug.clone(), score);
                 self.score_input = None;
+                self.load(cx);
             }
             Err(why) => cx.toast(Tone::Bad, why),
         }
     }
 
-    /// Returns the server's totals, or recalculates them if there are what-if scores.
-    fn projection(&self, grades: &Grades) -> Projection {
-        if self.what_if_scores.is_empty() {
-            return Projection {
-                total: grades.total.clone(),
-                groups: grades.group_totals.clone(),
-                dropped: grades.rows.iter().map(|row| row.dropped).collect(),
-            };
-        }
-        let rows = what_if::with_not_assigned(&grades.rows, &grades.not_assigned);
-        what_if::calculate(&rows, &grades.groups, &grades.policy, &self.what_if_scores)
+    /// Returns the result of the what-if scores, once the server has sent it.
+    fn projection<'a>(&self, grades: &'a Grades) -> Option<&'a v1::GradeProjection> {
+        let (scores, projection) = grades.what_if.as_ref()?;
+        (!scores.is_empty() && *scores == self.what_if_scores).then_some(projection)
     }
 
     /// Returns the lines below the table: what-if scores, group totals, the late policy and the course total.
@@ -107,7 +100,8 @@ impl GradesTab {
             let scores = self.what_if_scores.iter().map(score).collect::<Vec<_>>().join(", ");
             lines.extend(text::wrapped(&format!("What if {scores}? Press x to clear it."), width, theme.accent));
         }
-        let groups = grades.groups.iter().zip(&projection.groups);
+        let total = projection.and_then(|it| it.total.as_ref()).unwrap_or(&grades.total);
+        let groups = grades.groups.iter().zip(projection.map_or(&grades.group_totals, |it| &it.group_totals));
         lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
         if let Some(cost) = late_rule::describe_for_course(&grades.policy, grades.late_days_left) {
             lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
@@ -115,7 +109,10 @@ impl GradesTab {
         if let Some(left) = late_rule::other_balances(&grades.allowances) {
             lines.extend(text::wrapped(&left, width, theme.dim));
         }
-        lines.extend(ctx.facts(total_facts(&projection.total, !self.what_if_scores.is_empty(), ctx), width));
+        for note in projection.and_then(what_if::deductions).into_iter().chain(course_grade::caveats(total)) {
+            lines.extend(text::wrapped(&note, width, theme.warn));
+        }
+        lines.extend(ctx.facts(total_facts(total, projection.is_some(), ctx), width));
         lines
     }
 }
@@ -150,7 +147,10 @@ impl Screen<Student> for GradesTab {
         match *action {
             BACK if self.score_input.is_some() => self.score_input = None,
             WHAT_IF => self.open_score_input(),
-            CLEAR_WHAT_IF => self.what_if_scores.clear(),
+            CLEAR_WHAT_IF => {
+                self.what_if_scores.clear();
+                self.load(cx);
+            }
             EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course)),
             OPEN => self.open(cx),
             REFRESH => self.load(cx),

@@ -24,7 +24,7 @@ fn answer(effect: &Effect) -> Option<Vec<Message>> {
         ..Default::default()
     };
     let message = match effect {
-        Effect::Read(Read::Grades(_)) => {
+        Effect::Read(Read::Grades(..)) => {
             let mut grades = grades();
             grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
             Message::Grades(Ok(grades))

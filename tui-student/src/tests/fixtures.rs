@@ -330,7 +330,7 @@ pub fn grades() -> Grades {
     };
     let submitted = v1::WorkflowState::Submitted.into();
     Grades {
-        not_assigned: Vec::new(),
+        what_if: None,
         rows: vec![
             row("hw0", "A first program", Some(grade)),
             v1::MyGrade { missing: true, ..row("hw1", "Hello, world", None) },

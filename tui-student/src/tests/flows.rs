@@ -334,6 +334,7 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     harness.keys("j j =");
     harness.type_text("5");
     harness.keys("enter");
+    settle(&mut harness);
     let screen = harness.screen();
     // The lowest score is dropped. For the current grade, the scores are 9.5 and 5, so the 5 is dropped. For the final
     // grade, missing work counts as 0, so that 0 is dropped.
@@ -344,8 +345,9 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     harness.keys("enter");
     assert!(harness.screen().contains("is not a number of points"), "{}", harness.screen());
     harness.keys("backspace enter");
+    settle(&mut harness);
     assert!(harness.screen().contains("Current grade would be 97.5 % (A)"), "{}", harness.screen());
-    assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 0, "nothing goes to the cluster");
+    assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 0, "nothing is changed");
     harness.keys("x");
     assert!(harness.screen().contains("Current grade 95 % (A)"), "{}", harness.screen());
 }

@@ -230,7 +230,7 @@ fn rubric_and_rubric_scores_render() {
         let mut harness =
             Harness::with_render_context(model(), GradeScreen::new(AssignmentRef::new("cs101", "hw0")), NOW_MS, ctx);
         harness.settle(|effect| match effect {
-            Effect::Read(Read::Grades(_)) => {
+            Effect::Read(Read::Grades(..)) => {
                 let mut grades = grades();
                 grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
                 Some(vec![Message::Grades(Ok(grades))])
@@ -267,6 +267,7 @@ fn what_if_grade_renders() {
         harness.keys("5");
         harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("j = 8 enter");
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness
     });
 }

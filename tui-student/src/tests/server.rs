@@ -103,7 +103,11 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Read(Read::FolderPaths(_, folder)) => Message::FolderPaths(Ok(vec![folder.join("sort.py")])),
         Effect::Read(Read::RemoteTests(..)) => Message::RemoteTests(result_for(mode, workbench::remote_run)),
         Effect::Read(Read::LocalTests(..)) => Message::LocalTests(result_for(mode, workbench::local_check)),
-        Effect::Read(Read::Grades(_)) => Message::Grades(result_for(mode, grades)),
+        Effect::Read(Read::Grades(_, scores)) => Message::Grades(result_for(mode, grades).map(|mut it| {
+            it.what_if =
+                Some((scores.clone(), lectern_cli::what_if::calculate(&it.rows, &it.groups, &it.policy, scores)));
+            it
+        })),
         Effect::Read(Read::CourseGrade(_)) => Message::CourseGrade(result_for(mode, course_grade)),
         Effect::Read(Read::Regrades(_)) => Message::Regrades(result_for(mode, regrades)),
         Effect::OpenDraft { .. } => {

@@ -1,23 +1,31 @@
 //! The assignments and groups that formulas can name.
 
-use lectern_proto::v1::AssignmentGroup;
+use lectern_proto::internal::v1::FormulaBindings;
 
-use crate::contract::AssignmentInfo;
+use crate::Edition;
+use crate::contract::Outline;
 
 /// A course's assignments and groups, in the same order as in its [`crate::Plan`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Catalog {
+    /// The published assignments, followed by the drafts. A deleted assignment that keeps its place is a draft without
+    /// an id.
     pub assignments: Vec<Assignment>,
+    /// The number of published assignments.
+    pub published: usize,
+    pub bindings: FormulaBindings,
+    pub edition: Edition,
     /// The last group has no name, and holds the ungrouped assignments.
     pub groups: Vec<Group>,
-    /// Whether the catalog includes unpublished assignments. If not, every unknown name is assumed to be an unpublished
-    /// assignment.
+    /// Whether formulas are being checked, with drafts treated as published. If not, an unknown name is no error.
     pub is_complete: bool,
     has_keys: bool,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Assignment {
+    pub id: String,
+    pub group: usize,
     pub slug: String,
     pub possible: i64,
     /// Identifies matching assignments in different groups. For example, `hw1` and `redo1` have the same key, so
@@ -27,33 +35,87 @@ pub(crate) struct Assignment {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Group {
+    pub id: String,
     pub slug: String,
     pub name: String,
     pub weight: u32,
     pub bonus: bool,
-    /// The indexes of the group's assignments.
+    /// The number of scores that the group drops.
+    pub drops: usize,
+    /// The indexes of the group's published assignments.
     pub members: Vec<usize>,
+    /// The indexes of its published assignments and drafts, oldest first.
+    pub all: Vec<usize>,
+    /// The list that the group's name stands for: its bound places, followed by the other published assignments.
+    pub list: Vec<usize>,
 }
 
 impl Catalog {
-    pub fn new(groups: &[AssignmentGroup], assignments: &[AssignmentInfo<'_>], is_complete: bool) -> Self {
-        let mut catalog = Self { is_complete, ..Self::default() };
-        for group in groups {
+    pub fn new(outline: &Outline<'_>, is_complete: bool) -> Self {
+        let mut catalog = Self { is_complete, edition: outline.edition, ..Self::default() };
+        for group in outline.groups {
             let settings = group.settings.clone().unwrap_or_default();
-            let (name, weight, bonus) = (settings.name, settings.weight, settings.bonus);
-            catalog.groups.push(Group { slug: group.slug.clone(), name, weight, bonus, members: Vec::new() });
+            catalog.groups.push(Group {
+                id: group.group_id.clone(),
+                slug: group.slug.clone(),
+                name: settings.name,
+                weight: settings.weight,
+                bonus: settings.bonus,
+                drops: settings.drop_lowest.saturating_add(settings.drop_highest) as usize,
+                ..Group::default()
+            });
         }
         catalog.groups.push(Group::default());
-        for (index, info) in assignments.iter().enumerate() {
-            let group = groups.iter().position(|group| group.group_id == info.group_id).unwrap_or(groups.len());
-            catalog.groups[group].members.push(index);
-            catalog.assignments.push(Assignment {
+        catalog.published = if is_complete { outline.assignments.len() } else { outline.published().count() };
+        let mut drafts = Vec::new();
+        for info in &outline.assignments {
+            let group = outline.groups.iter().position(|group| group.group_id == info.group_id);
+            let assignment = Assignment {
+                id: info.assignment_id.into(),
+                group: group.unwrap_or(outline.groups.len()),
                 slug: info.slug.into(),
                 possible: info.possible,
                 key: String::new(),
-            });
+            };
+            let group = &mut catalog.groups[assignment.group];
+            if is_complete || !outline.drafts.contains(info.assignment_id) {
+                group.members.push(catalog.assignments.len());
+                group.all.push(catalog.assignments.len());
+                catalog.assignments.push(assignment);
+            } else if outline.edition == Edition::Current {
+                group.all.push(catalog.published + drafts.len());
+                drafts.push(assignment);
+            }
         }
+        catalog.assignments.append(&mut drafts);
+        if outline.edition == Edition::Current {
+            catalog.bindings.clone_from(&outline.bindings);
+        }
+        catalog.set_lists();
         catalog
+    }
+
+    fn set_lists(&mut self) {
+        for (index, group) in self.groups.iter_mut().enumerate() {
+            let places = self.bindings.places.iter().find(|it| it.group_id == group.id && !self.is_complete);
+            for slug in places.iter().flat_map(|places| &places.slugs) {
+                let member = group.all.iter().copied().find(|member| self.assignments[*member].slug == *slug);
+                group.list.push(member.unwrap_or(self.assignments.len()));
+                if member.is_none() {
+                    self.assignments.push(Assignment { slug: slug.clone(), group: index, ..Assignment::default() });
+                }
+            }
+            let others: Vec<usize> = group.members.iter().copied().filter(|it| !group.list.contains(it)).collect();
+            group.list.extend(others);
+        }
+    }
+
+    pub fn is_draft(&self, assignment: usize) -> bool {
+        assignment >= self.published
+    }
+
+    pub fn slug(&self, assignment: usize) -> &str {
+        &self.assignments[assignment].slug
     }
 
     /// Computes each assignment's `key`, which pairs `hw1` with `redo1`. Courses without formulas can skip this.
@@ -63,15 +125,16 @@ impl Catalog {
         }
         let group_slugs: Vec<&str> = self.groups.iter().map(|group| &*group.slug).collect();
         for group in &self.groups {
-            let slugs: Vec<&str> = group.members.iter().map(|member| &*self.assignments[*member].slug).collect();
-            for (member, key) in group.members.iter().zip(keys(&slugs, &group_slugs)) {
+            let slugs: Vec<&str> = group.all.iter().map(|member| &*self.assignments[*member].slug).collect();
+            for (member, key) in group.all.iter().zip(keys(&slugs, &group_slugs)) {
                 self.assignments[*member].key = key;
             }
         }
     }
 
+    /// Finds a published assignment.
     pub fn assignment(&self, slug: &str) -> Option<usize> {
-        self.assignments.iter().position(|assignment| assignment.slug == slug)
+        self.assignments[..self.published].iter().position(|assignment| assignment.slug == slug)
     }
 
     pub fn group(&self, slug: &str) -> Option<usize> {

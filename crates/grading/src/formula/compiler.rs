@@ -1,15 +1,16 @@
-//! Resolves the names in formulas. Where a formula combines lists, as in `max(hw, redo)`, also decides which of their
-//! items belong together.
+//! Resolves the names in formulas.
 //!
 //! Every value is a list whose length is the same for all students. A single number is a list of one item.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use lectern_proto::v1::CalculatedColumn;
 
+use super::pairing::Pairs;
 use super::parser::{self, Expr, ExprKind, Function};
 use super::{Catalog, ErrorKind, FormulaError, Number, Operator};
+use crate::Edition;
 
 /// The maximum number of list items that a course's formulas may calculate for one student.
 const MAX_COST: usize = 50_000;
@@ -24,6 +25,13 @@ pub(crate) struct Program {
     pub order: Vec<usize>,
     /// The indexes of the assignments that the compiled formulas read.
     pub used: BTreeSet<usize>,
+    /// The groups and assignments that the formulas name.
+    pub names: BTreeMap<String, Named>,
+    pub pairs: Pairs,
+    /// Whether a formula uses `points`.
+    pub reads_points: bool,
+    /// Whether a formula uses `done` or `on_time`.
+    pub reads_done: bool,
     /// Whether a compiled formula names an unpublished assignment.
     pub has_unpublished: bool,
     /// The number of list items that the compiled formulas calculate for one student. Limited to `MAX_COST`.
@@ -55,13 +63,20 @@ pub(crate) struct Node {
 }
 
 /// The compile-time properties of the list that an expression produces, such as its length.
+#[allow(clippy::struct_excessive_bools, reason = "independent properties")]
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shape {
     /// For each item of the list, the index of the assignment that it comes from, if any.
     pub items: Vec<Option<usize>>,
     /// Whether the items come from an assignment group. When two groups are combined, their items are paired by name
     /// (`hw1` with `redo1`) instead of by position.
-    is_group: bool,
+    pub is_group: bool,
+    /// The groups whose order decides the order of the items.
+    pub groups: BTreeSet<usize>,
+    /// For the result of `best`, the number of items that it has once enough work is published. Otherwise 0.
+    pub ranks: usize,
+    /// Whether the value depends on `total` or `points`.
+    pub reads_total: bool,
     /// Whether the items are booleans, as opposed to numbers.
     pub is_condition: bool,
     /// Whether the value depends on an unpublished assignment.
@@ -132,7 +147,8 @@ pub(crate) enum Pairing {
 }
 
 /// The column, group or assignment that a name in a formula refers to.
-enum Named {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Named {
     Column(usize),
     Group(usize),
     Assignment(usize),
@@ -140,7 +156,11 @@ enum Named {
 }
 
 impl Shape {
-    fn single() -> Self {
+    pub(super) fn can_grow_to(&self, length: usize) -> bool {
+        self.items.len() < length && self.ranks == length
+    }
+
+    pub(super) fn single() -> Self {
         Self { items: vec![None], ..Self::default() }
     }
 }
@@ -253,12 +273,18 @@ impl Program {
             self.combine(expr.kind, &arguments)?
         };
         match op {
-            Op::Read(_) => self.used.extend(shape.items.iter().flatten()),
+            Op::Read(fact) => {
+                self.used.extend(shape.items.iter().flatten());
+                self.reads_done |= matches!(fact, Fact::Done | Fact::OnTime);
+                self.has_unpublished |= shape.has_unpublished;
+            }
+            Op::Points => self.reads_points = true,
             Op::GroupPercent(group) => self.used.extend(&self.catalog.groups[group].members),
             Op::Unpublished => self.has_unpublished = true,
             _ => {}
         }
         shape.has_unpublished |= arguments.iter().any(|argument| argument.shape.has_unpublished);
+        shape.reads_total |= matches!(op, Op::Total | Op::Points) || arguments.iter().any(|it| it.shape.reads_total);
         self.cost += shape.items.len() * arguments.len().clamp(1, 3);
         if self.cost > MAX_COST {
             return Err(ErrorKind::TooComplex.at(expr.span.clone()));
@@ -267,10 +293,29 @@ impl Program {
     }
 
     /// Compiles a name, or a function of a name such as `done(hw)`. `expr` is the whole expression.
-    fn read(&self, fact: Fact, name: &Expr<'_>, expr: &Expr<'_>) -> Result<(Op, Shape), FormulaError> {
+    fn read(&mut self, fact: Fact, name: &Expr<'_>, expr: &Expr<'_>) -> Result<(Op, Shape), FormulaError> {
         let is_condition = matches!(fact, Fact::Done | Fact::OnTime | Fact::Excused);
         let single = Shape { is_condition, ..Shape::single() };
-        Ok(match (self.resolve(name)?, expr.kind) {
+        let named = self.resolve(name)?;
+        match (name.kind, named) {
+            (ExprKind::Name(name), Some(named @ (Named::Group(_) | Named::Assignment(_)))) => {
+                self.names.insert(name.into(), named);
+            }
+            (ExprKind::Assignment(name), Some(named @ Named::Assignment(_))) => {
+                self.names.insert(format!("assignment.{name}"), named);
+            }
+            _ => {}
+        }
+        let named = named.map(|named| match named {
+            Named::Assignment(index) if self.catalog.is_draft(index) => Named::Unpublished,
+            Named::Group(index) => {
+                let group = &self.catalog.groups[index];
+                let items = if fact == Fact::Percent { &group.members } else { &group.list };
+                if items.is_empty() { Named::Unpublished } else { named }
+            }
+            _ => named,
+        });
+        Ok(match (named, expr.kind) {
             (Some(Named::Column(_)) | None, ExprKind::Call(function)) => {
                 return Err(function.usage().at(expr.span.clone()));
             }
@@ -280,28 +325,41 @@ impl Program {
             }
             (Some(Named::Group(index)), _) if fact == Fact::Percent => (Op::GroupPercent(index), single),
             (Some(Named::Group(index)), _) => {
-                let items = self.catalog.groups[index].members.iter().copied().map(Some).collect();
-                (Op::Read(fact), Shape { items, is_group: true, ..single })
+                let list = &self.catalog.groups[index].list;
+                let has_unpublished = list.iter().any(|item| self.catalog.is_draft(*item));
+                let items = list.iter().copied().map(Some).collect();
+                (Op::Read(fact), Shape { items, is_group: true, groups: [index].into(), has_unpublished, ..single })
             }
             (Some(Named::Assignment(index)), _) => (Op::Read(fact), Shape { items: vec![Some(index)], ..single }),
             (Some(Named::Unpublished) | None, _) => (Op::Unpublished, Shape { has_unpublished: true, ..single }),
         })
     }
 
-    /// Looks a name up among the columns, then the groups, then the assignments. Returns `None` if `expr` is not a
-    /// name.
+    /// Looks a name up among the columns, the bindings, the groups and the assignments, in this order. Published work
+    /// comes before drafts. Returns `None` if `expr` is not a name.
     fn resolve(&self, expr: &Expr<'_>) -> Result<Option<Named>, FormulaError> {
         let (name, column, group) = match expr.kind {
             ExprKind::Name(name) => (name, self.column(name), self.catalog.group(name)),
             ExprKind::Assignment(name) => (name, None, None),
             _ => return Ok(None),
         };
-        let filled_group = group.filter(|group| !self.catalog.groups[*group].members.is_empty());
-        let found = (column.map(Named::Column).or(filled_group.map(Named::Group)))
-            .or_else(|| self.catalog.assignment(name).map(Named::Assignment));
-        match found {
+        let catalog = &self.catalog;
+        let assignment = catalog.assignments.iter().position(|it| it.slug == name);
+        let bound = catalog.bindings.names.iter().find(|it| it.name == name && matches!(expr.kind, ExprKind::Name(_)));
+        let is_allowed = |id: &String| bound.is_none_or(|bound| bound.id == *id);
+        let group = group.filter(|group| is_allowed(&catalog.groups[*group].id));
+        let assignment = assignment.filter(|assignment| is_allowed(&catalog.assignments[*assignment].id));
+        let candidates = [
+            column.map(Named::Column),
+            group.filter(|group| !catalog.groups[*group].members.is_empty()).map(Named::Group),
+            assignment.filter(|assignment| !catalog.is_draft(*assignment)).map(Named::Assignment),
+            group.filter(|group| !catalog.groups[*group].all.is_empty()).map(Named::Group),
+            assignment.map(Named::Assignment),
+            group.map(Named::Group),
+        ];
+        match candidates.into_iter().flatten().next() {
             Some(named) => Ok(Some(named)),
-            None if group.is_some() || !self.catalog.is_complete => Ok(Some(Named::Unpublished)),
+            None if !catalog.is_complete => Ok(Some(Named::Unpublished)),
             None => Err(ErrorKind::UnknownName { name: name.into(), hint: self.hint(name) }.at(expr.span.clone())),
         }
     }
@@ -327,7 +385,7 @@ impl Program {
     }
 
     /// Compiles any expression other than a name, given its compiled arguments.
-    fn combine(&self, kind: ExprKind<'_>, arguments: &[Node]) -> Result<(Op, Shape), FormulaError> {
+    fn combine(&mut self, kind: ExprKind<'_>, arguments: &[Node]) -> Result<(Op, Shape), FormulaError> {
         let reduce = |reducer| Ok((Op::Reduce(reducer), Shape::single()));
         let op = match kind {
             ExprKind::Number(number) => return Ok((Op::Number(number), Shape::single())),
@@ -336,16 +394,18 @@ impl Program {
             ExprKind::List => {
                 let items = arguments.iter().flat_map(|argument| argument.shape.items.clone()).collect();
                 let is_condition = arguments.iter().all(|argument| argument.shape.is_condition);
-                return Ok((Op::List, Shape { items, is_condition, ..Shape::default() }));
+                let groups = arguments.iter().flat_map(|argument| &argument.shape.groups).copied().collect();
+                return Ok((Op::List, Shape { items, groups, is_condition, ..Shape::default() }));
             }
             ExprKind::Call(Function::Best) => {
                 require_single(&arguments[0])?;
                 let length = arguments[1].shape.items.len();
-                let kept = match arguments[0].op {
-                    Op::Number(count) => usize::try_from(count.floor()).unwrap_or(length).clamp(1, length),
+                let wanted = match arguments[0].op {
+                    Op::Number(count) => usize::try_from(count.floor()).unwrap_or(length),
                     _ => length,
                 };
-                return Ok((Op::Best, Shape { items: vec![None; kept], ..Shape::default() }));
+                let ranks = if self.catalog.edition == Edition::Level10 { 0 } else { wanted };
+                return Ok((Op::Best, Shape { items: vec![None; wanted.clamp(1, length)], ranks, ..Shape::default() }));
             }
             ExprKind::Call(Function::Min) if arguments.len() == 1 => return reduce(Reducer::Min),
             ExprKind::Call(Function::Max) if arguments.len() == 1 => return reduce(Reducer::Max),
@@ -363,66 +423,13 @@ impl Program {
             ExprKind::Call(Function::If) => ItemOp::If,
             ExprKind::Name(_) | ExprKind::Assignment(_) | ExprKind::Call(_) => unreachable!("`read` compiles these"),
         };
-        let (pairings, shape) = self.pair(arguments)?;
+        let (pairings, shape) = self.pair(op, arguments)?;
         let is_condition = match op {
             ItemOp::Binary(operator) => operator.is_condition(),
             ItemOp::If => arguments[1..].iter().all(|argument| argument.shape.is_condition),
             _ => op == ItemOp::Not,
         };
         Ok((Op::Each(op, pairings), Shape { is_condition, ..shape }))
-    }
-
-    /// Lines up the items of an operation's arguments. Assignment groups are matched by name (`hw1` with `redo1`), and
-    /// other lists by position. Also returns the shape of the result.
-    fn pair(&self, arguments: &[Node]) -> Result<(Vec<Pairing>, Shape), FormulaError> {
-        let shapes = || arguments.iter().map(|argument| &argument.shape);
-        let assignment =
-            |item: &Option<usize>| &self.catalog.assignments[item.expect("every item in a group is an assignment")];
-        let partner = |items: &[Option<usize>], item: &Option<usize>| {
-            items.iter().position(|other| assignment(other).key == assignment(item).key)
-        };
-        // A group with one assignment, such as the final exam, is normally combined with every item of the other lists.
-        // It is paired by name only if the assignment looks like the first of a series, such as the only retake so far.
-        let is_paired_by_name = |shape: &Shape| match &*shape.items {
-            _ if !shape.is_group => false,
-            [only] => shapes()
-                .filter(|other| other.is_group && other.items.len() > 1)
-                .any(|other| assignment(only).is_numbered() || partner(&other.items, only).is_some()),
-            _ => true,
-        };
-
-        let mut items: Vec<Option<usize>> = Vec::new();
-        for argument in arguments.iter().filter(|argument| is_paired_by_name(&argument.shape)) {
-            let own = &argument.shape.items;
-            let unpaired: Vec<_> = own.iter().copied().filter(|item| partner(&items, item).is_none()).collect();
-            if !items.is_empty() && unpaired.len() == own.len() {
-                return Err(ErrorKind::Unpaired(assignment(&own[0]).slug.clone()).at(argument.span.clone()));
-            }
-            items.extend(unpaired);
-        }
-        let is_group = !items.is_empty();
-        let mut pairings = Vec::new();
-        for Node { shape, span, .. } in arguments {
-            pairings.push(if is_paired_by_name(shape) {
-                Pairing::ByName(items.iter().map(|item| partner(&shape.items, item)).collect())
-            } else if shape.items.len() == 1 {
-                Pairing::Repeat
-            } else if items.is_empty() {
-                items.clone_from(&shape.items);
-                Pairing::ByPosition
-            } else if items.len() == shape.items.len() {
-                Pairing::ByPosition
-            } else {
-                return Err(ErrorKind::Lengths(shape.items.len(), items.len()).at(span.clone()));
-            });
-        }
-        if items.is_empty() {
-            // Every argument has a single item. If one is a group, treat the result as that group, so that it can be
-            // paired by name later.
-            let group = shapes().find(|shape| shape.is_group);
-            return Ok((pairings, group.cloned().unwrap_or_else(Shape::single)));
-        }
-        Ok((pairings, Shape { items, is_group, ..Shape::default() }))
     }
 }
 

@@ -8,7 +8,7 @@ use std::cmp::Reverse;
 
 use super::compiler::{Fact, Pairing, Reducer};
 use super::{Formula, ItemOp, Node, Number, Op, Operator, Program};
-use crate::{Mark, Tally, Totals};
+use crate::{Edition, Mark, Tally, Totals};
 
 /// One item in the list that a formula evaluates to.
 pub(crate) type Item = Result<Number, Failure>;
@@ -18,6 +18,10 @@ pub(crate) type Item = Result<Number, Failure>;
 pub(crate) enum Failure {
     /// The item is omitted from its list, because the student is excused from the given assignment.
     Left(usize),
+    /// The item is omitted from its list, because the given assignment is unpublished or only for other students.
+    Absent(usize),
+    /// The formula needs an assignment that is only for other students.
+    NotAssigned(usize),
     /// The item is omitted from its list, because `best` dropped it.
     Dropped,
     /// The formula needs an assignment from which the student is excused.
@@ -125,6 +129,17 @@ impl<'a> Evaluator<'a> {
             Op::Points => vec![self.points()],
             Op::Unpublished => vec![self.open()],
             Op::GroupPercent(group) => vec![self.group_percent(*group)],
+            Op::Read(_) if node.shape.items.iter().flatten().all(|at| self.program.catalog.is_draft(*at)) => {
+                vec![self.open(); node.shape.items.len()]
+            }
+            // This lets `if(excused(exam-a), exam-b, exam-a)` choose the exam of the student's section.
+            Op::Read(Fact::Excused) if node.shape.items.len() == 1 => node
+                .shape
+                .items
+                .iter()
+                .flatten()
+                .map(|at| Ok(Number::from_bool(self.totals.marks[*at].excused)))
+                .collect(),
             Op::Read(fact) => {
                 let is_list = node.shape.items.len() > 1;
                 let read = |assignment: &usize| self.read(*fact, *assignment);
@@ -140,8 +155,10 @@ impl<'a> Evaluator<'a> {
                 items
             }
             Op::Reduce(reducer) => {
-                let items: Vec<Item> = node.arguments.iter().flat_map(|argument| self.items(argument)).collect();
-                vec![reduce(*reducer, &items)]
+                let items: Vec<Item> = node.arguments.iter().flat_map(|argument| self.alternatives(argument)).collect();
+                let is_draft = |item: &Item| self.is_draft(*item);
+                let is_to_come = items.iter().any(is_draft) && items.iter().all(has_left);
+                vec![if is_to_come { self.open() } else { reduce(*reducer, &items) }]
             }
             Op::Best => {
                 let list = self.items(&node.arguments[1]);
@@ -155,21 +172,45 @@ impl<'a> Evaluator<'a> {
         }
     }
 
+    /// Calculates an argument of a function such as `max`, which can do without work that is for other students.
+    fn alternatives(&self, node: &Node) -> Vec<Item> {
+        let mut items = self.items(node);
+        if let (Op::Read(_) | Op::GroupPercent(_), &[Err(Failure::NotAssigned(assignment))]) = (&node.op, &*items) {
+            items[0] = Err(Failure::Absent(assignment));
+        }
+        items
+    }
+
+    fn is_draft(&self, item: Item) -> bool {
+        matches!(item, Err(Failure::Absent(assignment)) if self.program.catalog.is_draft(assignment))
+    }
+
     /// Lines up the arguments of an [`Op::Each`] node, and calls `visit` once for each item of the result. For
     /// `max(hw, redo)`, it passes the scores of `hw1` and `redo1`, then those of `hw2` and `redo2`, and so on.
     pub fn for_each_pair(&self, node: &Node, mut visit: impl FnMut(&[Item])) {
         let Op::Each(op, pairings) = &node.op else { return };
-        let values: Vec<Vec<Item>> = node.arguments.iter().map(|argument| self.items(argument)).collect();
+        let values: Vec<Vec<Item>> = node.arguments.iter().zip(pairings).map(|pair| self.operand(*op, pair)).collect();
+        let has_places = pairings.iter().any(|pairing| matches!(pairing, Pairing::ByPosition));
         // In `max(exam, retake)`, being excused from a retake must not remove the exam.
         let keeps_first = *op == ItemOp::Max && !matches!(pairings[0], Pairing::Repeat);
-        let mut arguments = Vec::with_capacity(values.len());
+        let mut arguments: Vec<Item> = Vec::with_capacity(values.len());
         for position in 0..node.shape.items.len() {
             arguments.clear();
             arguments.extend(values.iter().zip(pairings).map(|(items, pairing)| match pairing {
                 Pairing::Repeat => items[0],
-                Pairing::ByPosition => items[position],
-                Pairing::ByName(partners) => partners[position].map_or(Ok(Number::ZERO), |partner| items[partner]),
+                Pairing::ByPosition => items.get(position).copied().unwrap_or_else(|| self.open()),
+                Pairing::ByName(partners) => match partners.get(position) {
+                    Some(partner) => partner.map_or(Ok(Number::ZERO), |partner| items[partner]),
+                    None => self.open(),
+                },
             }));
+            if has_places {
+                arguments.iter_mut().filter(|item| self.is_draft(**item)).for_each(|item| *item = self.open());
+            }
+            // A retake that is open to everybody doesn't give a student another section's homework.
+            if !keeps_first || !has_left(&arguments[0]) || self.is_draft(arguments[0]) {
+                replace_absent(*op, pairings, position, &mut arguments);
+            }
             if keeps_first {
                 let first = arguments[0];
                 arguments.iter_mut().filter(|item| has_left(item)).for_each(|item| *item = first);
@@ -178,12 +219,31 @@ impl<'a> Evaluator<'a> {
         }
     }
 
+    fn operand(&self, op: ItemOp, (argument, pairing): (&Node, &Pairing)) -> Vec<Item> {
+        let is_by_name = matches!(pairing, Pairing::ByName(_));
+        let mut items = if op == ItemOp::Max { self.alternatives(argument) } else { self.items(argument) };
+        // The first assignment of a series leaves its list like any later one.
+        if is_by_name && self.program.catalog.edition == Edition::Current {
+            match items[..] {
+                [Err(Failure::Excused(at))] if argument.shape.items[0] == Some(at) => items[0] = Err(Failure::Left(at)),
+                [Err(Failure::NotAssigned(at))] if argument.shape.items[0] == Some(at) => {
+                    items[0] = Err(Failure::Absent(at))
+                }
+                _ => {}
+            }
+        }
+        items
+    }
+
     /// Returns the value of ungraded work: 0 for the final grade, and unknown for the current grade.
     fn open(&self) -> Item {
         if self.mode == Mode::Final { Ok(Number::ZERO) } else { Err(Failure::Open) }
     }
 
     fn read(&self, fact: Fact, assignment: usize) -> Item {
+        if self.totals.marks.get(assignment).is_none_or(|mark| mark.not_assigned) {
+            return Err(Failure::Absent(assignment));
+        }
         let (mark, possible) = (self.totals.marks[assignment], self.program.catalog.assignments[assignment].possible);
         let score = || mark.score.map_or_else(|| self.open(), |score| Ok(Number::from_points(score)));
         match fact {
@@ -206,8 +266,12 @@ impl<'a> Evaluator<'a> {
     fn group_percent(&self, group: usize) -> Item {
         let Tally { score, possible, .. } = self.tally(group);
         Number::fraction(100 * i128::from(*score), (*possible).into()).ok_or_else(|| {
-            let excused = self.program.catalog.groups[group].members.iter().find(|at| self.totals.marks[**at].excused);
-            match (self.mode, excused) {
+            let members = &self.program.catalog.groups[group].members;
+            let mut own = members.iter().filter(|at| !self.totals.marks[**at].not_assigned).peekable();
+            if own.peek().is_none() {
+                return Failure::NotAssigned(members[0]);
+            }
+            match (self.mode, own.find(|at| self.totals.marks[**at].excused)) {
                 (Mode::Current, _) => Failure::Open,
                 (Mode::Final, Some(assignment)) => Failure::Excused(*assignment),
                 (Mode::Final, None) => Failure::DivisionByZero,
@@ -218,13 +282,50 @@ impl<'a> Evaluator<'a> {
     /// Returns the course total in points. Excused work is credited at the student's course percentage. Otherwise, an
     /// excused student might be unable to reach a grade boundary that is given in points.
     fn points(&self) -> Item {
-        let (catalog, marks) = (&self.program.catalog, &self.totals.marks);
-        if marks.iter().any(Mark::is_open) {
+        if self.totals.marks.iter().any(Mark::is_open) {
             self.open()?;
         }
-        let counted = catalog.counted_groups().flat_map(|(_, group)| &group.members);
-        let excused: i64 = counted.filter(|at| marks[**at].excused).map(|at| catalog.assignments[*at].possible).sum();
-        self.share_of(self.possible() + excused)
+        self.share_of(self.possible() + self.credited())
+    }
+
+    /// Returns the points possible of the excused work that `points` credits.
+    pub fn credited(&self) -> i64 {
+        let catalog = &self.program.catalog;
+        let mut credited = 0;
+        for (index, group) in catalog.counted_groups() {
+            let excused = group.members.iter().filter(|at| self.totals.marks[**at].is_excused());
+            let mut points: Vec<i64> = excused.map(|at| catalog.assignments[*at].possible).collect();
+            if catalog.edition == Edition::Current {
+                // If too few scores are left to drop, the group would have dropped some of the excused work.
+                let tally = &self.totals.course.groups[index].r#final;
+                let kept = points.len().saturating_sub(group.drops.saturating_sub(tally.dropped.len()));
+                points.sort_unstable_by_key(|points| Reverse(*points));
+                points.truncate(kept.max(usize::from(tally.possible == 0)));
+            }
+            credited += points.iter().sum::<i64>();
+        }
+        credited
+    }
+}
+
+/// Replaces the arguments at one `position` that don't exist for the student. Such a partner is 0 like any missing
+/// partner, and `max` chooses among the others. If the student has none of the paired assignments, the item stays absent.
+fn replace_absent(op: ItemOp, pairings: &[Pairing], position: usize, arguments: &mut [Item]) {
+    let is_absent = |item: &Item| matches!(item, Err(Failure::Absent(_)));
+    if !arguments.iter().any(is_absent) {
+        return;
+    }
+    let has_partner = arguments.iter().zip(pairings).any(|(item, pairing)| {
+        !is_absent(item)
+            && matches!(pairing, Pairing::ByName(partners) if matches!(partners.get(position), Some(Some(_))))
+    });
+    let other = arguments.iter().copied().find(|item| !is_absent(item)).filter(|_| op == ItemOp::Max);
+    for (item, pairing) in arguments.iter_mut().zip(pairings).filter(|(item, _)| is_absent(item)) {
+        match pairing {
+            Pairing::ByName(_) if has_partner => *item = Ok(Number::ZERO),
+            Pairing::Repeat => *item = other.unwrap_or(required(*item)),
+            Pairing::ByName(_) | Pairing::ByPosition => {}
+        }
     }
 }
 
@@ -243,13 +344,14 @@ pub(crate) fn best_positions(count: Item, list: &[Item]) -> Result<Vec<usize>, F
 }
 
 fn has_left(item: &Item) -> bool {
-    matches!(item, Err(Failure::Left(_) | Failure::Dropped))
+    matches!(item, Err(Failure::Left(_) | Failure::Absent(_) | Failure::Dropped))
 }
 
-/// Turns an omitted item (`Left` or `Dropped`) into an error, for callers that need a value.
+/// Turns an omitted item into an error, for callers that need a value.
 fn required(item: Item) -> Item {
     match item {
         Err(Failure::Left(assignment)) => Err(Failure::Excused(assignment)),
+        Err(Failure::Absent(assignment)) => Err(Failure::NotAssigned(assignment)),
         Err(Failure::Dropped) => Err(Failure::EmptyList),
         other => other,
     }
@@ -279,7 +381,9 @@ fn reduce(reducer: Reducer, items: &[Item]) -> Item {
         (Some(sum), Reducer::Mean) => divide(sum, Number::integer(count)),
         (Some(result), _) => Ok(result),
         (None, Reducer::Sum | Reducer::Count) if items[0] == Err(Failure::Dropped) => Ok(Number::ZERO),
-        (None, _) => required(items[0]),
+        (None, _) => {
+            required(items.iter().copied().find(|it| !matches!(it, Err(Failure::Absent(_)))).unwrap_or(items[0]))
+        }
     }
 }
 

@@ -13,11 +13,12 @@ mod error;
 mod evaluator;
 mod lexer;
 mod number;
+mod pairing;
 mod parser;
 pub mod templates;
 
 pub(crate) use catalog::Catalog;
-pub(crate) use compiler::{Formula, ItemOp, Node, Op, Program};
+pub(crate) use compiler::{Formula, ItemOp, Named, Node, Op, Program};
 pub use error::{ErrorKind, FormulaError};
 pub(crate) use evaluator::{Evaluator, Failure, Item, Mode, best_positions};
 pub(crate) use number::Number;

@@ -1,9 +1,9 @@
 //! Writes the formulas of common grading rules.
 
-use lectern_proto::v1::ResultRow;
+use lectern_proto::v1::{GradingPolicy, ResultRow};
 
 use super::quote;
-use crate::results::LETTER;
+use crate::results::{self, LETTER, Standing};
 
 /// Returns a formula that limits the value of `formula` to `max`.
 pub fn cap(formula: &str, max: &str) -> String {
@@ -22,16 +22,17 @@ pub fn best_of(names: &[String]) -> String {
 /// If the table is empty, a passing row is added first. It awards the grading scheme's letter, or `pass` if the course
 /// has no scheme. If the table has no failing row, one is added with `failed` as its label.
 pub fn hurdle(rows: &[ResultRow], has_scheme: bool, name: &str, percent: &str, failed: &str) -> Vec<ResultRow> {
-    let row = |label: &str| ResultRow { label: label.into(), condition: String::new() };
+    let row = |label: &str| ResultRow { label: label.into(), ..ResultRow::default() };
     let mut rows = if rows.is_empty() { vec![row(if has_scheme { LETTER } else { "pass" })] } else { rows.to_vec() };
-    // The last row is normally the failing grade. Add a failing row if there is only one row, or if the last label is a
-    // placeholder such as `{letter}`.
-    if rows.len() == 1 || rows.last().is_some_and(|last| last.label.starts_with('{')) {
+    let standings = results::standings(&GradingPolicy { results: rows.clone(), ..GradingPolicy::default() });
+    if rows.len() == 1 || standings.last() != Some(&Standing::Fails) {
         rows.push(row(failed));
     }
     let hurdle = format!("percent({}) >= {percent}", quote(name));
-    let passing = rows.len() - 1;
-    for ResultRow { condition, .. } in &mut rows[..passing] {
+    let last = rows.len() - 1;
+    let passing =
+        rows[..last].iter_mut().zip(standings).filter(|(row, it)| *it != Standing::Fails || row.condition.is_empty());
+    for (ResultRow { condition, .. }, _) in passing {
         *condition = match &**condition {
             "" => hurdle.clone(),
             text if text.split(|c: char| !c.is_alphanumeric()).any(|word| word == "or") => {

@@ -5,7 +5,7 @@ use std::fmt;
 use lectern_proto::v1::{AssignmentGroup, GradingPolicy};
 
 use super::{CourseRules, LETTER, column_label};
-use crate::contract::AssignmentInfo;
+use crate::contract::{AssignmentInfo, Outline};
 use crate::formula::{self, Catalog, Formula, FormulaError};
 
 /// The maximum number of calculated columns in a course.
@@ -109,7 +109,12 @@ pub fn problems(
     assignments: &[AssignmentInfo<'_>],
     prerequisites: &[(&str, &str)],
 ) -> Vec<FormulaProblem> {
-    let mut rules = CourseRules::compile(policy, Catalog::new(groups, assignments, true));
+    problems_in(policy, &Outline { prerequisites: prerequisites.to_vec(), ..Outline::new(groups, assignments) })
+}
+
+/// Like [`problems`], for a course whose formulas may already be bound.
+pub fn problems_in(policy: &GradingPolicy, outline: &Outline<'_>) -> Vec<FormulaProblem> {
+    let mut rules = CourseRules::compile(policy, Catalog::new(outline, true));
     let mut problems = Vec::new();
     let mut report = |place: Place, formula: &Formula| {
         if let Err(error) = &formula.root {
@@ -124,7 +129,7 @@ pub fn problems(
             report(Place::Row(source.label.clone()), condition);
         }
     }
-    for (slug, formula) in prerequisites {
+    for (slug, formula) in &outline.prerequisites {
         report(Place::Prerequisite((*slug).into()), &rules.prerequisite(slug, formula).formula);
     }
     problems

@@ -11,12 +11,41 @@ use lectern_proto::v1::{
     ExplainedRow, GradeRange,
 };
 
-use super::{CourseRules, Label, Row, SCORE, notes};
+use super::{CourseRules, Label, Row, SCORE, Standing, notes};
 use crate::formula::{Evaluator, Failure, Formula, Item, ItemOp, Mode, Node, Number, Op, Operator};
+use crate::late_rule::Rule;
 use crate::{Level, Mark, Percent, Plan, Totals};
 
 /// The maximum number of ungraded assignments for which `outcomes()` tries out hypothetical scores one at a time.
 const MAX_VARIED: usize = 100;
+
+/// An assignment that can still get a score, and what lateness will take from that score.
+#[derive(Clone, Debug, Default)]
+pub struct OpenWork {
+    /// The assignment's index.
+    pub index: usize,
+    /// The late rule.
+    pub rule: Rule,
+    /// How late the work is, or 0 if nothing is deducted.
+    pub late_ms: i64,
+    /// The allowance units, such as late days, that pay for the lateness.
+    pub units: u32,
+    /// Whether formulas count the work as late.
+    pub late: bool,
+}
+
+impl OpenWork {
+    /// Describes work that is not late.
+    pub fn on_time(index: usize) -> Self {
+        Self { index, ..Self::default() }
+    }
+
+    /// Returns the mark that results if a grader gives `entered` of `possible` points.
+    pub fn mark(&self, entered: i64, possible: i64) -> Mark {
+        let deducted = self.rule.price(entered, possible, self.late_ms, self.units).deducted;
+        Mark { score: Some(entered - deducted), done: true, late: self.late, ..Mark::default() }
+    }
+}
 
 /// An assignment's compiled prerequisite.
 #[derive(Debug)]
@@ -58,23 +87,29 @@ impl CourseRules {
         Admission { admitted: is_true(now.formula(&prerequisite.formula)), waived: false, conditions }
     }
 
-    /// Explains a student's course grade. `open` holds the indexes of the assignments that can still get a score.
+    /// Explains a student's course grade.
     ///
     /// The caller sets the response's `student`, `total` and `completed`.
-    pub fn explain(&self, plan: &mut Plan, marks: &[Mark], open: &[usize]) -> ExplainCourseGradeResponse {
+    pub fn explain(&self, plan: &mut Plan, marks: &[Mark], open: &[OpenWork]) -> ExplainCourseGradeResponse {
         let totals = plan.totals(marks);
         let others: Vec<Totals> = self.outcomes(marks, open).iter().map(|marks| plan.totals(marks)).collect();
         let evaluate = |totals| Evaluator::new(&self.program, totals, Mode::Final);
         let others = others.iter().map(|totals| (totals, evaluate(totals))).collect();
         let outcomes = Outcomes { totals: &totals, now: evaluate(&totals), others };
         let (reached, next) = self.explain_rows(&outcomes).unzip();
+        let slug = |work: &OpenWork| self.program.catalog.slug(work.index).to_owned();
+        let is_deducted = |work: &&OpenWork| {
+            let possible = self.program.catalog.assignments[work.index].possible;
+            work.mark(possible, possible).score != Some(possible)
+        };
         ExplainCourseGradeResponse {
             groups: self.explain_groups(&totals),
             columns: (0..self.program.columns.len()).map(|index| self.explain_column(index, &outcomes.now)).collect(),
             outlook: if reached.is_some() { self.outlook(&outcomes) } else { Vec::new() },
             reached,
             next: next.flatten(),
-            open: open.iter().map(|index| self.program.catalog.assignments[*index].slug.clone()).collect(),
+            open: open.iter().map(slug).collect(),
+            late: open.iter().filter(is_deducted).map(slug).collect(),
             ..ExplainCourseGradeResponse::default()
         }
     }
@@ -83,12 +118,12 @@ impl CourseRules {
     ///
     /// In the first 101 copies, all open assignments get the same percentage, from 0 to 100. In each remaining copy,
     /// one assignment gets full marks and the others get 0, or the reverse.
-    fn outcomes(&self, marks: &[Mark], open: &[usize]) -> Vec<Vec<Mark>> {
+    fn outcomes(&self, marks: &[Mark], open: &[OpenWork]) -> Vec<Vec<Mark>> {
         let scored = |percent: &dyn Fn(usize) -> i64| {
             let mut marks = marks.to_vec();
-            for &index in open {
-                let score = self.program.catalog.assignments[index].possible * percent(index) / 100;
-                marks[index] = Mark { score: Some(score), done: true, ..marks[index] };
+            for work in open {
+                let possible = self.program.catalog.assignments[work.index].possible;
+                marks[work.index] = work.mark(possible * percent(work.index) / 100, possible);
             }
             marks
         };
@@ -96,7 +131,7 @@ impl CourseRules {
             return Vec::new();
         }
         let mut outcomes: Vec<Vec<Mark>> = (0..=100).map(|percent| scored(&|_| percent)).collect();
-        for &varied in open.iter().take(MAX_VARIED) {
+        for varied in open.iter().map(|work| work.index).take(MAX_VARIED) {
             outcomes.push(scored(&|index| if index == varied { 100 } else { 0 }));
             outcomes.push(scored(&|index| if index == varied { 0 } else { 100 }));
         }
@@ -112,8 +147,12 @@ impl CourseRules {
             Label::Column { index, .. } => Some(index),
             _ => None,
         });
+        let is_to_come =
+            self.program.catalog.groups.iter().any(|it| it.weight > 0 && !it.bonus && it.members.is_empty());
+        let awaits_group = is_to_come && self.uses_weights();
         let columns = shown.chain(self.score).map(|index| &self.program.columns[index].formula);
-        if columns.chain(self.rows.iter().filter_map(|row| row.condition.as_ref())).any(has_unpublished) {
+        if columns.chain(self.rows.iter().filter_map(|row| row.condition.as_ref())).any(has_unpublished) || awaits_group
+        {
             return Vec::new();
         }
         let mut ranges: Vec<GradeRange> = Vec::new();
@@ -129,7 +168,11 @@ impl CourseRules {
 
     fn explain_groups(&self, totals: &Totals) -> Vec<ExplainedGroup> {
         let catalog = &self.program.catalog;
-        let groups = catalog.groups.iter().zip(&totals.course.groups).filter(|(group, _)| !group.members.is_empty());
+        let groups = catalog
+            .groups
+            .iter()
+            .zip(&totals.course.groups)
+            .filter(|(group, _)| group.members.iter().any(|index| !totals.marks[*index].not_assigned));
         let explained = groups.map(|(group, sums)| {
             let slugs = |is_listed: &dyn Fn(usize) -> bool| {
                 let listed = group.members.iter().filter(|index| is_listed(**index));
@@ -142,7 +185,7 @@ impl CourseRules {
                 score: sums.r#final.score,
                 possible: sums.r#final.possible,
                 dropped: slugs(&|index| totals.dropped_in_final[index]),
-                excused: slugs(&|index| totals.marks[index].excused),
+                excused: slugs(&|index| totals.marks[index].is_excused()),
             }
         });
         explained.collect()
@@ -153,7 +196,12 @@ impl CourseRules {
         ExplainedColumn {
             name: column.name.clone(),
             formula: column.formula.text.clone(),
-            values: now.column(index).iter().map(|item| self.value(*item)).collect(),
+            values: now
+                .column(index)
+                .iter()
+                .filter(|item| !matches!(item, Err(Failure::Absent(_))))
+                .map(|item| self.value(*item))
+                .collect(),
             is_condition: column.formula.root.as_ref().is_ok_and(|root| root.shape.is_condition),
             notes: notes::notes(&self.program.catalog, &column.formula, now),
         }
@@ -185,7 +233,9 @@ impl CourseRules {
         let is_better = |label: &String| {
             grades[own..].iter().all(|(.., other)| other != label) && lower_levels.iter().all(|it| it.name != *label)
         };
-        let next = grades[..own].iter().rev().find(|(.., label)| is_better(label));
+        let fails = |row: usize| self.rows[row].standing == Standing::Fails;
+        let next =
+            grades[..own].iter().rev().find(|(row, _, label)| is_better(label) && (fails(reached) || !fails(*row)));
         let explain = |(row, level, label): &(usize, Option<&Level>, String)| ExplainedRow {
             label: label.clone(),
             conditions: self.row_conditions(&self.rows[*row], *level, outcomes),

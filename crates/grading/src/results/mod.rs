@@ -5,20 +5,26 @@
 //! formula needs the score of such work, as in `max(exam, retake)`, there is no current grade, because no guess at the
 //! score would be fair.
 
+mod bindings;
 mod check;
 mod explain;
 mod notes;
+mod standing;
 #[cfg(test)]
 mod tests;
 
 use lectern_proto::v1::{AssignmentGroup, CalculatedValue, CourseTotal, GradingPolicy, PointTotals, ResultRow};
 
-pub use self::check::{FormulaProblem, MAX_COLUMNS, MAX_LABEL, MAX_ROWS, Place, TableError, check_table, problems};
-pub use self::explain::Prerequisite;
-use crate::contract::{self, AssignmentInfo};
-use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Number, Program};
+pub use self::bindings::{Occasion, bind};
+pub use self::check::{
+    FormulaProblem, MAX_COLUMNS, MAX_LABEL, MAX_ROWS, Place, TableError, check_table, problems, problems_in,
+};
+pub use self::explain::{OpenWork, Prerequisite};
+pub use self::standing::{Standing, standings};
+use crate::contract::{self, AssignmentInfo, Outline};
+use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Named, Number, Program};
 use crate::points::POINT;
-use crate::{Mark, Percent, Scheme, Totals};
+use crate::{Edition, Mark, Percent, Plan, Scheme, Totals};
 
 /// If a course has a calculated column with this name, grades are based on it instead of on the course percentage.
 pub const SCORE: &str = "score";
@@ -35,12 +41,15 @@ pub struct CourseRules {
     /// The index of the column [`SCORE`].
     score: Option<usize>,
     show_points: bool,
+    /// The course's plan, if excuses have to be checked against formulas.
+    plan: Option<Plan>,
 }
 
 #[derive(Debug)]
 struct Row {
     label: Label,
     condition: Option<Formula>,
+    standing: Standing,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -57,15 +66,23 @@ pub struct CourseGrade {
     pub total: CourseTotal,
     /// The values of the columns that [`CourseRules::column_names`] lists.
     pub columns: Vec<CalculatedValue>,
-    /// Whether the student meets none of the result table's conditions, and its last row gives them a fixed grade such
-    /// as `F` (as opposed to a placeholder such as `{letter}`).
-    pub is_lowest: bool,
+    /// Whether the current grade passes. `None` if there is no current grade.
+    pub current_standing: Option<Standing>,
+    /// Whether the final grade passes. `None` if there is no final grade.
+    pub final_standing: Option<Standing>,
 }
 
 impl CourseRules {
     /// Compiles a course's rules. `assignments` must be the published assignments, in the same order as in its `Plan`.
     pub fn new(policy: &GradingPolicy, groups: &[AssignmentGroup], assignments: &[AssignmentInfo<'_>]) -> Self {
-        Self::compile(policy, Catalog::new(groups, assignments, false))
+        Self::of(policy, &Outline::new(groups, assignments))
+    }
+
+    /// Compiles the rules of a course that may have unpublished assignments and bound formulas.
+    pub fn of(policy: &GradingPolicy, outline: &Outline<'_>) -> Self {
+        let rules = Self::compile(policy, Catalog::new(outline, false));
+        let has_formulas = rules.score.is_some() || !policy.results.is_empty();
+        Self { plan: (has_formulas && outline.edition == Edition::Current).then(|| outline.plan()), ..rules }
     }
 
     fn compile(policy: &GradingPolicy, mut catalog: Catalog) -> Self {
@@ -75,16 +92,48 @@ impl CourseRules {
         let labels = policy.results.iter().filter_map(|row| Some(column_label(&row.label)?.0));
         let mut program = Program::new(catalog, &policy.columns, &labels.chain([SCORE]).collect::<Vec<_>>());
         let mut rows = Vec::new();
-        for row in &policy.results {
+        for (row, standing) in policy.results.iter().zip(standings(policy)) {
             let condition = (!row.condition.is_empty()).then(|| program.compile_condition(&row.condition));
-            rows.push(Row { label: parse_label(&program, &row.label), condition });
+            rows.push(Row { label: parse_label(&program, &row.label), condition, standing });
         }
         if rows.is_empty() {
-            rows.push(Row { label: Label::Letter, condition: None });
+            rows.push(Row { label: Label::Letter, condition: None, standing: Standing::ByScore });
         }
         let score = program.column(SCORE);
         let scheme = contract::scheme(policy).unwrap_or_default();
-        Self { program, scheme, rows, score, show_points: policy.show_points }
+        let mut rules = Self { program, scheme, rows, score, show_points: policy.show_points, plan: None };
+        // If the table ignores the course percentage, that number says nothing about passing.
+        if score.is_none() && !rules.uses_weights() && rules.rows.iter().any(|row| row.standing == Standing::Fails) {
+            for row in rules.rows.iter_mut().filter(|row| row.standing == Standing::ByScore) {
+                row.standing = Standing::Passes;
+            }
+        }
+        rules
+    }
+
+    /// Returns true if the course grade depends on the total of the groups.
+    fn uses_weights(&self) -> bool {
+        let reads_total = |formula: &Formula| formula.root.as_ref().is_ok_and(|root| root.shape.reads_total);
+        let column = |index: usize| reads_total(&self.program.columns[index].formula);
+        let label = |row: &Row| match row.label {
+            Label::Text(_) => false,
+            Label::Letter => self.score.is_none(),
+            Label::Column { index, .. } => column(index),
+        };
+        self.score.is_some_and(column)
+            || self.rows.iter().any(|row| label(row) || row.condition.as_ref().is_some_and(reads_total))
+    }
+
+    /// Returns true if a formula can't do without the assignment: it has its name, or gives it a place in a list.
+    pub fn names(&self, assignment: usize) -> bool {
+        let group = self.program.catalog.assignments[assignment].group;
+        self.program.pairs.positional.contains(&group)
+            || self.program.names.values().any(|it| *it == Named::Assignment(assignment))
+    }
+
+    /// Returns true if a formula asks whether work was done or on time.
+    pub fn reads_done(&self) -> bool {
+        self.program.reads_done
     }
 
     /// Returns the names of the calculated columns that produce a single value, as opposed to a list.
@@ -120,7 +169,7 @@ impl CourseRules {
         // If no work counts for a student, the student has no grade. Don't report that as an error in the rules.
         let failures = [final_score.err().filter(|_| final_override.is_none()), final_label.as_ref().err().copied()];
         let failure = failures.into_iter().flatten().find(|failure| *failure != Failure::NoWork);
-        let total = CourseTotal {
+        let mut total = CourseTotal {
             current: current_score.ok().map(|score| score.0),
             r#final: final_score.ok().map(|score| score.0),
             current_level: self.label(current, current_score).unwrap_or_default(),
@@ -128,12 +177,76 @@ impl CourseRules {
             r#override: final_override.map(|percent| percent.0),
             problem: failure.map(|failure| self.describe(failure)).unwrap_or_default(),
             is_score: self.score.is_some(),
-            points: (self.show_points && self.score.is_none()).then(|| point_totals(current, &r#final)),
+            points: (self.show_points && self.score.is_none()).then(|| self.point_totals(current, &r#final)),
             ..CourseTotal::default()
         };
         let columns = self.single_columns().map(|index| self.value(r#final.column(index)[0])).collect();
-        let is_lowest = row.is_ok_and(|row| row.condition.is_none() && matches!(row.label, Label::Text(_)));
-        CourseGrade { total, columns, is_lowest }
+        if self.program.catalog.edition == Edition::Level10 {
+            let is_lowest = row.is_ok_and(|row| row.condition.is_none() && matches!(row.label, Label::Text(_)));
+            let final_standing = total.r#final.map(|_| if is_lowest { Standing::Fails } else { Standing::ByScore });
+            let [current_standing, final_standing] =
+                [(total.current, Some(Standing::ByScore)), (total.r#final, final_standing)]
+                    .map(|(score, standing)| standing.filter(|it| *it == Standing::Fails || score >= Some(0)));
+            return CourseGrade { total, columns, current_standing, final_standing };
+        }
+        if final_override.is_none() && failure.is_none() {
+            total.unmet_excuses = self.unmet_excuses(&totals.marks);
+            total.empty_groups = self.empty_groups(&totals.marks);
+        }
+        let current_row = self.reached_row(current).map(|index| &self.rows[index]);
+        let current_standing = current_row.ok().map(|row| self.standing(row, &total.current_level));
+        let final_standing = row.ok().map(|row| self.standing(row, &total.final_level));
+        CourseGrade { total, columns, current_standing, final_standing }
+    }
+
+    /// The scheme's best letter passes, whatever scale the scheme is on.
+    fn standing(&self, row: &Row, label: &str) -> Standing {
+        match self.scheme.levels() {
+            [best, _, ..] if row.standing == Standing::ByScore && best.name == label => Standing::Passes,
+            _ => row.standing,
+        }
+    }
+
+    /// Returns the slugs of a student's excused assignments, if full marks in the rest don't give the full grade.
+    fn unmet_excuses(&self, marks: &[Mark]) -> Vec<String> {
+        let Some(plan) = self.plan.as_ref().filter(|_| marks.iter().any(Mark::is_excused)) else { return Vec::new() };
+        let assignments = || marks.iter().zip(&self.program.catalog.assignments);
+        let mut plan = plan.clone();
+        let [with, without] = [true, false].map(|keeps_excuses| {
+            let full = assignments().map(|(mark, assignment)| Mark {
+                score: Some(assignment.possible),
+                excused: mark.not_assigned || (keeps_excuses && mark.excused),
+                done: true,
+                late: false,
+                ..*mark
+            });
+            let totals = plan.totals(&full.collect::<Vec<_>>());
+            let evaluator = Evaluator::new(&self.program, &totals, Mode::Final);
+            let score = self.score(&evaluator, &totals);
+            (self.score.and(score.ok()), self.label(&evaluator, score).ok())
+        });
+        let is_met = with.0 >= without.0 && with.1 == without.1;
+        assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
+    }
+
+    /// Returns the names of the weighted groups in which the student has no published work.
+    fn empty_groups(&self, marks: &[Mark]) -> Vec<String> {
+        let weighted = self.program.catalog.groups.iter().filter(|group| group.weight > 0 && !group.bonus);
+        let empty =
+            weighted.filter(|group| group.members.iter().all(|at| marks[*at].not_assigned) && self.uses_weights());
+        empty.map(|group| group.name.clone()).collect()
+    }
+
+    /// Converts the current and the final course percentage to points. If the assignment groups have no weights, the
+    /// result is simply the sum of the scores. If a formula uses `points`, the final points are that number.
+    fn point_totals(&self, current: &Evaluator<'_>, r#final: &Evaluator<'_>) -> PointTotals {
+        let is_credited = self.program.reads_points && self.program.catalog.edition == Edition::Current;
+        let credited = if is_credited { r#final.credited() } else { 0 };
+        let [(current, current_possible), (r#final, final_possible)] = [current, r#final].map(|evaluator| {
+            let possible = evaluator.possible() + if evaluator.mode() == Mode::Final { credited } else { 0 };
+            (evaluator.share_of(possible).ok().and_then(|points| points.to_fixed(POINT)).unwrap_or(0), possible)
+        });
+        PointTotals { current, current_possible, r#final, final_possible }
     }
 
     /// Returns the value of the column [`SCORE`], or the course percentage if there is no such column. The result is
@@ -194,6 +307,9 @@ impl CourseRules {
     fn describe(&self, failure: Failure) -> String {
         match failure {
             Failure::Left(_) => "excused".into(),
+            Failure::Absent(_) | Failure::NotAssigned(_) => {
+                "a formula needs work that is not assigned to the student".into()
+            }
             Failure::Dropped => "dropped".into(),
             Failure::Excused(index) => {
                 format!("a formula needs {}, which is excused", self.program.catalog.assignments[index].slug)
@@ -215,17 +331,24 @@ impl CourseRules {
     }
 }
 
-/// Parses a row of the result table, written as `LABEL: CONDITION` or just `LABEL`.
+/// The endings of a label that say whether its row passes.
+const MARKERS: [(&str, bool); 2] = [(" (passes)", true), (" (fails)", false)];
+
+/// Parses a row of the result table, written as `LABEL: CONDITION` or just `LABEL`. The label may be followed by
+/// `(passes)` or `(fails)`.
 pub fn parse_row(text: &str) -> ResultRow {
     let (label, condition) = text.split_once(':').unwrap_or((text, ""));
-    ResultRow { label: label.trim().into(), condition: condition.trim().into() }
+    let marked = MARKERS.iter().find_map(|(marker, passes)| Some((label.trim().strip_suffix(marker)?, Some(*passes))));
+    let (label, passes) = marked.unwrap_or((label, None));
+    ResultRow { label: label.trim().into(), condition: condition.trim().into(), passes }
 }
 
 /// Formats a row on one line, as [`parse_row`] reads it.
 pub fn format_row(row: &ResultRow) -> String {
+    let marker = MARKERS.iter().find(|(_, passes)| row.passes == Some(*passes)).map_or("", |(marker, _)| marker);
     match row.condition.split_whitespace().collect::<Vec<_>>().join(" ") {
-        condition if condition.is_empty() => row.label.clone(),
-        condition => format!("{}: {condition}", row.label),
+        condition if condition.is_empty() => format!("{}{marker}", row.label),
+        condition => format!("{}{marker}: {condition}", row.label),
     }
 }
 
@@ -249,19 +372,5 @@ fn parse_label(program: &Program, label: &str) -> Label {
         Some((index, decimals)) => Label::Column { index, decimals },
         None if label == LETTER => Label::Letter,
         None => Label::Text(label.into()),
-    }
-}
-
-/// Converts the current and the final course percentage to points. If the assignment groups have no weights, the result
-/// is simply the sum of the scores.
-fn point_totals(current: &Evaluator<'_>, r#final: &Evaluator<'_>) -> PointTotals {
-    let points = |evaluator: &Evaluator<'_>| {
-        evaluator.share_of(evaluator.possible()).ok().and_then(|points| points.to_fixed(POINT)).unwrap_or(0)
-    };
-    PointTotals {
-        current: points(current),
-        current_possible: current.possible(),
-        r#final: points(r#final),
-        final_possible: r#final.possible(),
     }
 }

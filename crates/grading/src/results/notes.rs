@@ -76,6 +76,8 @@ impl Writer<'_> {
 
     /// Returns the slug of the assignment at `position` in the list that `node` produces, if that item has one.
     fn slug(&self, node: &Node, position: usize) -> Option<String> {
-        node.shape.items[position].map(|index| self.catalog.assignments[index].slug.clone())
+        node.shape.items[position]
+            .filter(|index| !self.catalog.is_draft(*index))
+            .map(|index| self.catalog.assignments[index].slug.clone())
     }
 }

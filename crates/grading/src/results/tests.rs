@@ -16,7 +16,8 @@ struct Course {
 }
 
 impl Course {
-    /// Adds a group. `scores` has a word for each assignment: a score, `-` for ungraded, or `EX` for excused. An `L`
+    /// Adds a group. `scores` has a word for each assignment: a score, `-` for ungraded, `EX` for excused or `NA` for not assigned.
+    /// An `L`
     /// after a score marks it as late.
     ///
     /// Assignments are named after their group: `hw1`, `hw2` and so on, or just `hw` if there is only one. To choose
@@ -30,7 +31,13 @@ impl Course {
             let (name, word) = word.split_once('=').unwrap_or((&numbered, word));
             let score = crate::points::parse(word.trim_end_matches('L')).ok();
             self.assignments.push((name.into(), slug.into(), possible * POINT));
-            self.marks.push(Mark { score, excused: word == "EX", done: score.is_some(), late: word.ends_with('L') });
+            self.marks.push(Mark {
+                score,
+                excused: word == "EX" || word == "NA",
+                not_assigned: word == "NA",
+                done: score.is_some(),
+                late: word.ends_with('L'),
+            });
         }
         self
     }
@@ -81,7 +88,11 @@ impl Course {
     fn explain(&self) -> v1::ExplainCourseGradeResponse {
         let (rules, mut plan) = self.compile();
         let is_open = |index: &usize| self.marks[*index].is_open();
-        rules.explain(&mut plan, &self.marks, &(0..self.marks.len()).filter(is_open).collect::<Vec<_>>())
+        rules.explain(
+            &mut plan,
+            &self.marks,
+            &(0..self.marks.len()).filter(is_open).map(OpenWork::on_time).collect::<Vec<_>>(),
+        )
     }
 
     /// Evaluates a formula. Returns its values, or an error message that marks the error's position.
@@ -296,7 +307,7 @@ fn excused_work_is_credited_towards_required_points() {
     course.policy.show_points = true;
     let total = course.total();
     assert_eq!(total.final_level, "A");
-    assert_eq!(total.points.map(|it| (it.r#final, it.final_possible)), Some((180 * POINT, 200 * POINT)));
+    assert_eq!(total.points.map(|it| (it.r#final, it.final_possible)), Some((270 * POINT, 300 * POINT)));
 }
 
 #[test]
@@ -333,6 +344,73 @@ fn renaming_in_formula_ignores_functions_and_partial_matches() {
     assert_eq!(formula::rename("sum(sum) + 'sum' + sums", "sum", "all"), "sum(all) + all + sums");
 }
 
+#[test]
+fn work_of_other_sections_does_not_exist() {
+    let course =
+        Course::default().group("hw", 0, 700, "490").group("exam", 0, 300, "210 NA").group("redo", 0, 0, "NA 0");
+    for (formula, expected) in [
+        ("points", "700"),
+        ("exam", "210"),
+        ("[max(exam2, exam1), mean(exam1, exam2), if(excused(exam2), exam1, exam2)]", "210 210 210"),
+        ("[count(excused(exam)), mean(max(exam, redo)), sum(exam + redo)]", "0 210 210"),
+        ("hw + exam2", "a formula needs work that is not assigned to the student"),
+    ] {
+        assert_eq!(course.eval(formula), expected, "{formula}");
+    }
+    assert!(course.explain().groups.iter().all(|group| group.excused.is_empty()));
+}
+
+#[test]
+fn excuses_are_not_credited_beyond_the_points_that_count() {
+    let mut course = Course::default().group("hw", 0, 100, "90 EX EX");
+    course.groups[0].settings.as_mut().unwrap().drop_lowest = 1;
+    assert_eq!(course.eval("points"), "180");
+}
+
+#[test]
+fn excuse_that_costs_points_is_reported() {
+    let course = || Course::default().group("essay", 0, 100, "70 70 EX");
+    assert_eq!(course().column("score", "sum(essay * [0.2, 0.3, 0.5])").total().unmet_excuses, ["essay3"]);
+    assert_eq!(course().table(&["A: count(essay >= 70) >= 3", "F"]).total().unmet_excuses, ["essay3"]);
+    assert!(course().column("score", "mean(essay)").total().unmet_excuses.is_empty());
+}
+
+#[test]
+fn first_of_a_series_keeps_to_its_place() {
+    let homework = || Course::default().group("homework", 0, 10, "hw-loops=2 hw-trees=3");
+    for (retake, expected) in
+        [("redo-loops=9", "9 3"), ("hw-trees-again=9", "2 9"), ("redo-loops=EX", "2 3"), ("final=9", "9 9")]
+    {
+        assert_eq!(homework().group("retakes", 0, 10, retake).eval("max(homework, retakes)"), expected, "{retake}");
+    }
+    let course = Course::default().group("essays", 0, 100, "essay1=90");
+    assert_eq!(course.eval("[sum(essays * [0.2, 0.8]), sum(best(2, essays) * [0.6, 0.4])]"), "18 54");
+}
+
+#[test]
+fn result_rows_pass_by_marker_label_or_place() {
+    use Standing::{ByScore, Fails, Passes};
+    for (rows, expected) in [
+        (&["gut: x >= 8", "knapp: x >= 5", "schlecht"][..], &[Passes, ByScore, Fails][..]),
+        (&["resit: x < 40", "{letter}"], &[Fails, ByScore]),
+        (&["underkjent: x < 40", "godkjent"], &[Fails, Passes]),
+        (&["fail: absences > 3", "pass"], &[Fails, Passes]),
+        (&["F: x < 50", "C: x < 70", "top"], &[Fails, ByScore, Passes]),
+        (&["1.0: x <= 1.5", "4.0: x <= 4", "5.0"], &[Passes, ByScore, Fails]),
+        (&["C: x >= 7", "D (fails): x >= 6", "F (passes)"], &[Passes, Fails, Passes]),
+    ] {
+        let policy = Course::default().table(rows).policy;
+        assert_eq!(standings(&policy), expected, "{rows:?}");
+        assert_eq!(policy.results.iter().map(format_row).collect::<Vec<_>>(), rows);
+    }
+}
+
+#[test]
+fn hurdle_leaves_failing_rows_alone() {
+    let rows = templates::hurdle(&["fail: lab < 5", "pass"].map(parse_row), false, "exam", "40", "fail");
+    assert_eq!(rows.iter().map(format_row).collect::<Vec<_>>(), ["fail: lab < 5", "pass: percent(exam) >= 40", "fail"]);
+}
+
 fn any_formula() -> impl Strategy<Value = String> {
     let leaf = prop::sample::select(vec!["0", "2", "hw", "redo", "mid", "none", "total", "points", "done(hw)", "l"]);
     leaf.prop_map(String::from).prop_recursive(4, 30, 3, |inner| {
@@ -358,7 +436,7 @@ proptest! {
     /// For lists of any length, a formula produces either a value or an error, never both.
     #[test]
     fn any_formula_has_value_or_problem(list in any_formula(), score in any_formula(), condition in any_formula()) {
-        let course = Course::default().group("hw", 0, 10, "8 EX -").group("redo", 0, 10, "redo3=5").group("mid", 0, 10, "7");
+        let course = Course::default().group("hw", 0, 10, "8 EX - NA").group("redo", 0, 10, "redo3=5").group("mid", 0, 10, "7");
         let course = course.group("none", 0, 0, "").column("l", &list).column("score", &score);
         let course = course.table(&[&format!("pass: {condition}"), "fail"]);
         for value in course.explain().columns.iter().flat_map(|column| &column.values) {

@@ -2,6 +2,7 @@
 //! is *admitted*, and may submit the assignment.
 
 use lectern_grading::results::Prerequisite;
+use lectern_grading::{Edition, Mark};
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{Admission, ConditionState};
 
@@ -34,17 +35,32 @@ impl<'a> Admissions<'a> {
         Ok(Some(Self { assignment, ledger, prerequisite }))
     }
 
+    /// Checks a student as staff may see it, without anonymous work.
     pub(crate) fn of(&mut self, store: &dyn Store, user_id: &str) -> Result<Admission> {
         let marks = grade::posted_marks(store, &self.ledger, &self.assignment.course_id, user_id)?;
-        let admission = self.ledger.admission(&self.prerequisite, &marks);
+        self.decide(store, user_id, &marks)
+    }
+
+    /// Checks the calling student, who knows which anonymous work they have submitted.
+    fn own(&mut self, store: &dyn Store, user_id: &str) -> Result<Admission> {
+        if self.ledger.edition == Edition::Level10 {
+            return self.of(store, user_id);
+        }
+        let row = self.ledger.row(store, &self.assignment.course_id, user_id)?;
+        let marks: Vec<Mark> = self.ledger.assignments.iter().map(|it| row.cell(it.number).mark(true)).collect();
+        self.decide(store, user_id, &marks)
+    }
+
+    fn decide(&mut self, store: &dyn Store, user_id: &str, marks: &[Mark]) -> Result<Admission> {
+        let admission = self.ledger.admission(&self.prerequisite, marks);
         let waived = self.assignment.overrides > 0 && extension::of_student(store, self.assignment, user_id)?.admitted;
         Ok(Admission { admitted: admission.admitted || waived, waived, ..admission })
     }
 }
 
-/// Checks a student against an assignment's prerequisite. Returns `None` if the assignment has no prerequisite.
+/// Checks the calling student against an assignment's prerequisite. Returns `None` if it has none.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<Admission>> {
-    Admissions::open(store, assignment)?.map(|mut admissions| admissions.of(store, user_id)).transpose()
+    Admissions::open(store, assignment)?.map(|mut admissions| admissions.own(store, user_id)).transpose()
 }
 
 /// Refuses unless the student meets the assignment's prerequisite, or staff have waived it. In a team, only the student

@@ -37,14 +37,21 @@ pub(crate) struct Book {
     /// Maps an assignment's number to the allowance that its late submissions are charged to. The default is late days.
     late_allowances: BTreeMap<u32, String>,
     retakes: Vec<AssignmentRecord>,
+    /// Whether the balances are for students, who must not learn of hidden scores.
+    is_for_students: bool,
 }
 
 impl Book {
     pub(crate) fn open(store: &dyn Store, course_id: &str, policy: &GradingPolicy) -> StoreResult<Self> {
         let named = policy.allowances.iter().map(|allowance| (allowance.name.clone(), allowance.units));
         let sizes = [(LATE_DAYS.into(), policy.late_days)].into_iter().chain(named).collect();
-        let mut book =
-            Self { course_id: course_id.into(), sizes, late_allowances: BTreeMap::new(), retakes: Vec::new() };
+        let mut book = Self {
+            course_id: course_id.into(),
+            sizes,
+            late_allowances: BTreeMap::new(),
+            retakes: Vec::new(),
+            is_for_students: false,
+        };
         // If late days are the only allowance, skip reading the assignments. There can be no retakes, because a retake
         // must be charged to some other allowance.
         if policy.allowances.is_empty() {
@@ -63,6 +70,17 @@ impl Book {
         Ok(book)
     }
 
+    /// Returns the book as students see it: a retake on paper is charged once its score is posted. If the allowance also
+    /// pays for late work it is charged at once, because the student would otherwise count on units that are gone.
+    pub(crate) fn for_students(self) -> Self {
+        Self { is_for_students: true, ..self }
+    }
+
+    fn shown(&self, cell: Cell, allowance: &str) -> Cell {
+        let is_hidden = self.is_for_students && !cell.posted && self.late_allowances.values().all(|it| it != allowance);
+        Cell { score: cell.score.filter(|_| !is_hidden), ..cell }
+    }
+
     /// Returns how many units of each allowance a student has for all of their late work in the course, after
     /// subtracting retakes and extensions.
     pub(crate) fn for_late_work(&self, store: &dyn Store, user_id: &str) -> StoreResult<BTreeMap<String, u32>> {
@@ -76,7 +94,7 @@ impl Book {
         let mut taken = Vec::new();
         for assignment in &self.retakes {
             if let Some(retake) = assignment.settings.as_ref().and_then(|settings| settings.retake.as_ref())
-                && is_taken(store, assignment, user_id, row.cell(assignment.number))?
+                && is_taken(store, assignment, user_id, self.shown(row.cell(assignment.number), &retake.allowance))?
             {
                 payments.push((&retake.allowance, retake.units));
                 taken.push(assignment.number);

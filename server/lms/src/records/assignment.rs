@@ -1,6 +1,7 @@
 //! Reads a course's assignments and decides who can see them.
 
-use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
+use lectern_proto::v1::SubmissionType;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -30,6 +31,11 @@ pub(crate) fn published_assignments(store: &dyn Store, course_id: &str) -> Resul
 /// Returns true if the assignment is published to students.
 pub(crate) fn is_published(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.published)
+}
+
+/// Returns true if the assignment is a class meeting: there is nothing to submit, not even on paper.
+pub(crate) fn is_meeting(assignment: &AssignmentRecord) -> bool {
+    assignment.settings.as_ref().is_some_and(|it| it.submission_types().all(|kind| kind == SubmissionType::None))
 }
 
 /// Returns the assignment's maximum score.
@@ -66,8 +72,17 @@ pub(crate) fn find_visible(
 
 /// Returns the published assignments that the caller can see, oldest first and without their descriptions.
 pub(crate) fn visible_assignments(store: &dyn Store, access: &CourseAccess) -> Result<Vec<AssignmentRecord>> {
+    only_visible(store, access, published_assignments(store, &access.course.course_id)?)
+}
+
+/// Filters assignments down to those that the caller can see.
+pub(crate) fn only_visible(
+    store: &dyn Store,
+    access: &CourseAccess,
+    assignments: Vec<AssignmentRecord>,
+) -> Result<Vec<AssignmentRecord>> {
     let mut visible = Vec::new();
-    for assignment in published_assignments(store, &access.course.course_id)? {
+    for assignment in assignments {
         if is_visible(store, access, &assignment)? {
             visible.push(assignment);
         }
@@ -81,8 +96,9 @@ pub(crate) fn is_visible(store: &dyn Store, access: &CourseAccess, assignment: &
     if assignment.deleted || access.is_staff() {
         return Ok(!assignment.deleted);
     }
-    let user_id = access.enrollment.as_ref().map_or("", |enrollment| enrollment.user_id.as_str());
-    Ok(is_published(assignment) && audience::includes(store, assignment, user_id)?)
+    let nobody = EnrollmentRecord::default();
+    Ok(is_published(assignment)
+        && audience::is_shown(store, assignment, access.enrollment.as_ref().unwrap_or(&nobody))?)
 }
 
 /// Returns true if the caller may read the assignment's description and attachments. Staff always may. Others must wait

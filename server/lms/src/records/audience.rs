@@ -4,7 +4,7 @@
 //! * The audience is based on the sections that a student was in on the due date. Changing section later neither adds
 //!   nor removes overdue work.
 //! * A student outside the audience keeps the assignment if they have work, a grade or their own extension.
-//! * Work that is not assigned counts like excused work, and the student doesn't see it.
+//! * Work that is not assigned doesn't count, and the student doesn't see it.
 //!
 //! The result isn't stored per student, so a change of the audience takes effect for everyone at once.
 
@@ -12,11 +12,11 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 
 use crate::access::actor::CourseAccess;
 use crate::access::{enrollment, sections};
-use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, extension};
 use crate::store::keys::key2;
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Whether an assignment applies to a student, based on the student's sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,6 +76,23 @@ pub(crate) fn includes(store: &dyn Store, assignment: &AssignmentRecord, user_id
     Ok(status_of(store, assignment, user_id)? != Status::NotAssigned)
 }
 
+/// Returns true if a student may know that they have a published assignment. A score gives it to a student of another
+/// section, but that must not show until the score is posted.
+pub(crate) fn is_shown(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    student: &EnrollmentRecord,
+) -> StoreResult<bool> {
+    if section_ids(assignment).is_empty() {
+        return Ok(true);
+    }
+    let mut cell = Row::read(store, &assignment.course_id, &student.user_id)?.cell(assignment.number);
+    if !cell.posted && store.feature_level()? >= levels::REACH {
+        cell.score = None;
+    }
+    Ok(status(store, assignment, student, cell)? != Status::NotAssigned)
+}
+
 /// Filters `members` down to the students that the assignment is assigned to.
 pub(crate) fn only_included(
     store: &dyn Store,
@@ -119,8 +136,16 @@ pub(crate) fn row(
     let student = enrollment::find(store, course_id, user_id)?.unwrap_or_default();
     for assignment in assignments {
         let cell = row.cell(assignment.number);
-        if status(store, assignment, &student, cell)? != Status::Assigned {
-            row.set(assignment.number, Cell { excused: true, ..cell });
+        let status = status(store, assignment, &student, cell)?;
+        let not_assigned = status == Status::NotAssigned;
+        let not_shown =
+            not_assigned || (cell.score.is_some() && !cell.posted && !is_shown(store, assignment, &student)?);
+        if status != Status::Assigned || not_shown {
+            let excused = cell.excused || status != Status::Assigned;
+            row.set(
+                assignment.number,
+                Cell { excused, context: CellContext { not_assigned, not_shown, ..cell.context }, ..cell },
+            );
         }
     }
     Ok(row)

@@ -1,9 +1,8 @@
 //! Calculates course grades. The published assignments, groups and grading policy are read once and reused for every
 //! student. `lectern-grading` does the arithmetic.
 
-use lectern_grading::contract::{self, AssignmentInfo};
-use lectern_grading::results::{CourseGrade, CourseRules, Prerequisite};
-use lectern_grading::{Mark, Percent, Plan, Totals};
+use lectern_grading::results::{CourseGrade, CourseRules, OpenWork, Prerequisite};
+use lectern_grading::{Edition, Mark, Percent, Plan, Totals, contract};
 use lectern_proto::internal::v1::{AssignmentRecord, FinalGradeRecord};
 use lectern_proto::v1::{
     Admission, AssignmentGroup, CourseTotal, ExplainCourseGradeResponse, GradingPolicy, GroupTotal,
@@ -11,9 +10,12 @@ use lectern_proto::v1::{
 
 use crate::records::assignment::{self, points_possible};
 use crate::records::gradebook_rows::Row;
-use crate::records::{anonymous, audience, final_grade, group, policy};
+use crate::records::outline::StoredOutline;
+use crate::records::quizzes::quiz;
+use crate::records::{anonymous, audience, dates, final_grade, lateness, submission};
+use crate::store::keys::key2;
 use crate::store::refusal::Result;
-use crate::store::{Store, StoreResult};
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The inputs to a course's grade calculation: its assignments, groups and grading policy.
 pub(crate) struct Ledger {
@@ -25,25 +27,44 @@ pub(crate) struct Ledger {
     pub policy: GradingPolicy,
     /// The compiled columns, result table and scheme.
     pub rules: CourseRules,
+    pub edition: Edition,
     plan: Plan,
 }
 
 impl Ledger {
     /// Reads the course's published assignments, groups and grading policy.
     pub(crate) fn open(store: &dyn Store, course_id: &str) -> Result<Self> {
-        let assignments = assignment::published_assignments(store, course_id)?;
-        let groups = group::list(store, course_id)?;
-        let policy = policy::read(store, course_id)?.policy.unwrap_or_default();
-        let infos: Vec<AssignmentInfo<'_>> = assignments.iter().map(assignment_info).collect();
-        let rules = CourseRules::new(&policy, &groups, &infos);
-        let plan = contract::plan(&groups, infos.into_iter());
-        Ok(Self { assignments, groups, policy, rules, plan })
+        Ok(Self::of(StoredOutline::read(store, course_id)?))
+    }
+
+    pub(crate) fn of(course: StoredOutline) -> Self {
+        let (rules, plan) = {
+            let outline = course.outline();
+            (CourseRules::of(&course.policy, &outline), outline.plan())
+        };
+        let StoredOutline { policy, groups, mut assignments, edition, .. } = course;
+        assignments.retain(assignment::is_published);
+        Self { assignments, groups, policy, rules, edition, plan }
     }
 
     /// Reads a student's gradebook row. An assignment is marked as excused if it is for other sections, or if the
     /// student's section is excused from it.
     pub(crate) fn row(&self, store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Row> {
-        audience::row(store, course_id, &self.assignments, user_id)
+        let mut row = audience::row(store, course_id, &self.assignments, user_id)?;
+        if !self.rules.reads_done() || self.edition == Edition::Level10 {
+            return Ok(row);
+        }
+        for assignment in &self.assignments {
+            let mut cell = row.cell(assignment.number);
+            if cell.attempts == 0 && cell.score.is_some() {
+                cell.context.not_done = is_not_done(store, assignment, user_id)?;
+            } else if cell.attempts > 1 && !cell.posted && quiz::is_quiz(assignment) {
+                let latest = submission::latest(store, &assignment.assignment_id, user_id)?;
+                cell.context.latest_is_late = latest.as_ref().map(lateness::is_late);
+            }
+            row.set(assignment.number, cell);
+        }
+        Ok(row)
     }
 
     /// Returns a student's mark for each assignment. Anonymously graded work counts as not done, because a total would
@@ -51,10 +72,12 @@ impl Ledger {
     pub(crate) fn marks(&self, row: &Row, posted_only: bool) -> Vec<Mark> {
         let mark = |assignment: &AssignmentRecord| {
             let cell = row.cell(assignment.number);
+            let mut mark = cell.mark(posted_only);
+            mark.not_assigned &= self.edition == Edition::Current;
             if anonymous::is_active(assignment) && !(posted_only && cell.posted) {
-                Mark { excused: cell.excused, ..Mark::default() }
+                Mark { score: None, done: false, late: false, ..mark }
             } else {
-                cell.mark(posted_only)
+                mark
             }
         };
         self.assignments.iter().map(mark).collect()
@@ -79,11 +102,11 @@ impl Ledger {
     pub(crate) fn grade(&self, totals: &Totals, final_override: Option<FinalGradeRecord>) -> CourseGrade {
         let final_override = final_override.unwrap_or_default();
         let grade = self.rules.grade(totals, final_override.percent.map(Percent));
-        CourseGrade { total: final_grade::relabel(grade.total, final_override, grade.is_lowest), ..grade }
+        final_grade::relabel(grade, final_override)
     }
 
-    /// Explains a course grade. `open` holds the indexes of the assignments that can still get a score.
-    pub(crate) fn explain(&mut self, marks: &[Mark], open: &[usize]) -> ExplainCourseGradeResponse {
+    /// Explains a course grade.
+    pub(crate) fn explain(&mut self, marks: &[Mark], open: &[OpenWork]) -> ExplainCourseGradeResponse {
         self.rules.explain(&mut self.plan, marks, open)
     }
 
@@ -93,14 +116,16 @@ impl Ledger {
     }
 }
 
-/// Returns the properties of an assignment that affect the course grade.
-pub(crate) fn assignment_info(assignment: &AssignmentRecord) -> AssignmentInfo<'_> {
-    AssignmentInfo {
-        assignment_id: &assignment.assignment_id,
-        slug: &assignment.slug,
-        group_id: assignment::group_id(assignment),
-        possible: points_possible(assignment),
-    }
+/// Returns true if the score of a student who submitted nothing stands for missing work or an absence. A 0 on paper
+/// doesn't, because the student may have earned it.
+fn is_not_done(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+    let grade = store.record(tables::Grades, &key2(&assignment.assignment_id, user_id))?.unwrap_or_default();
+    let zero_is_missing = assignment.settings.as_ref().is_some_and(dates::takes_submissions)
+        || (assignment::is_meeting(assignment) && points_possible(assignment) > 0);
+    Ok(match grade.check_in {
+        Some(check_in) => !check_in.present,
+        None => grade.automatic || (grade.entered_score == 0 && zero_is_missing),
+    })
 }
 
 /// Returns the unweighted sums over all groups, as `(current score, current possible, final score, final possible)`.

@@ -1,7 +1,8 @@
 //! Final grades that the staff set by hand.
 
+use lectern_grading::results::{CourseGrade, Standing};
 use lectern_proto::internal::v1::FinalGradeRecord;
-use lectern_proto::v1::{CourseState, CourseTotal, GradingLevel};
+use lectern_proto::v1::{CourseState, GradingLevel};
 
 use crate::access::actor::CourseAccess;
 use crate::store::keys::{key1, key2};
@@ -18,29 +19,36 @@ pub(crate) fn is_set(record: &FinalGradeRecord) -> bool {
     record.percent.is_some() || !record.label.is_empty() || !record.levels.is_empty()
 }
 
-/// Replaces the calculated grades in `total` with the record's label or grading scheme, if it has one.
-///
-/// `is_lowest` is true if the course's result table gives the student its lowest grade. The student then gets the
-/// scheme's lowest grade too. Otherwise, taking the course pass/fail would bypass a requirement such as a minimum exam
-/// score.
-pub(crate) fn relabel(mut total: CourseTotal, record: FinalGradeRecord, is_lowest: bool) -> CourseTotal {
+/// Replaces the calculated grades with the record's label or grading scheme, if it has one.
+pub(crate) fn relabel(mut grade: CourseGrade, record: FinalGradeRecord) -> CourseGrade {
+    let total = &mut grade.total;
     if !record.label.is_empty() {
         total.final_level.clone_from(&record.label);
         total.problem.clear();
+        total.unmet_excuses.clear();
+        total.empty_groups.clear();
     } else if !record.levels.is_empty() {
-        let name = |percent: Option<i64>| {
-            let reached = |level: &&GradingLevel| percent.is_some_and(|percent| level.from <= percent);
-            record.levels.iter().find(reached).map(|level| level.name.clone()).unwrap_or_default()
-        };
-        let r#final = total.r#final.filter(|_| total.problem.is_empty()).map(|it| if is_lowest { 0 } else { it });
-        (total.current_level, total.final_level) = (name(total.current), name(r#final));
+        let name =
+            |standing, score| own_level(&record.levels, standing, score).map(|it| it.name.clone()).unwrap_or_default();
+        total.current_level = name(grade.current_standing, total.current);
+        total.final_level = name(grade.final_standing.filter(|_| total.problem.is_empty()), total.r#final);
     }
-    CourseTotal {
-        override_revision: record.revision,
-        override_label: record.label,
-        override_levels: record.levels,
-        ..total
-    }
+    total.override_revision = record.revision;
+    total.override_label = record.label;
+    total.override_levels = record.levels;
+    grade
+}
+
+/// Returns a student's level in their own scheme, such as pass/fail. The result table decides whether it is the lowest,
+/// so that pass/fail neither bypasses a minimum exam score nor fails an A.
+fn own_level(levels: &[GradingLevel], standing: Option<Standing>, score: Option<i64>) -> Option<&GradingLevel> {
+    let lowest = levels.len().checked_sub(1)?;
+    let by_score = score.map(|score| levels.iter().position(|level| level.from <= score).unwrap_or(lowest));
+    levels.get(match standing? {
+        Standing::Fails => lowest,
+        Standing::Passes => by_score.unwrap_or(lowest).min(lowest.saturating_sub(1)),
+        Standing::ByScore => by_score?,
+    })
 }
 
 /// Returns whether any student in the course has a final grade that was set by hand.

@@ -50,6 +50,20 @@ pub(crate) struct Cell {
     pub grade_revision: u64,
     /// The number of late days spent on the attempt that counts.
     pub late_days: u32,
+    pub context: CellContext,
+}
+
+/// What a cell depends on, but doesn't store. `Ledger::row` fills it in.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct CellContext {
+    /// Whether the assignment is only for other students.
+    pub not_assigned: bool,
+    /// Whether the student doesn't see the assignment.
+    pub not_shown: bool,
+    /// Whether the score records that the student didn't do the work, or didn't come.
+    pub not_done: bool,
+    /// Whether the latest attempt is late, if the attempt that counts would give away a hidden score.
+    pub latest_is_late: Option<bool>,
 }
 
 impl Cell {
@@ -62,11 +76,13 @@ impl Cell {
     /// Returns what the cell contributes to the course grade. With `posted_only`, a hidden score is left out.
     pub(crate) fn mark(&self, posted_only: bool) -> Mark {
         let score = self.score.filter(|_| self.posted || !posted_only);
+        let not_assigned = if posted_only { self.context.not_shown } else { self.context.not_assigned };
         Mark {
             score,
-            excused: self.excused,
-            done: self.attempts > 0 || (score.is_some() && !self.missing),
-            late: self.late && !self.paid_on_time,
+            excused: self.excused || not_assigned,
+            not_assigned,
+            done: self.attempts > 0 || (score.is_some() && !self.missing && !self.context.not_done),
+            late: self.context.latest_is_late.filter(|_| posted_only).unwrap_or(self.late && !self.paid_on_time),
         }
     }
 
@@ -128,6 +144,7 @@ impl Row {
             graded_attempt: graded_attempts[at],
             grade_revision: grade_revisions[at],
             late_days: late_days[at],
+            context: CellContext::default(),
         };
         Ok(Self(numbers.iter().enumerate().map(|(at, number)| (*number, cell(at))).collect()))
     }

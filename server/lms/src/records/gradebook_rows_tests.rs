@@ -10,6 +10,7 @@ use super::*;
 #[test]
 fn row_round_trips_through_record() {
     let cell = Cell {
+        context: CellContext::default(),
         score: Some(0),
         posted: true,
         late: true,

@@ -31,7 +31,8 @@ pub(crate) fn submitters(store: &dyn Store, assignment: &AssignmentRecord, user_
     Ok(ids)
 }
 
-fn payers(
+/// Returns the units that each of these students can spend on an assignment.
+pub(crate) fn payers(
     store: &dyn Store,
     book: &Book,
     assignment: &AssignmentRecord,
@@ -146,7 +147,7 @@ impl Terms {
             return Ok(None);
         }
         let policy = policy::read(view.store, &access.course.course_id)?.policy.unwrap_or_default();
-        let book = Book::open(view.store, &access.course.course_id, &policy)?;
+        let book = Book::open(view.store, &access.course.course_id, &policy)?.for_students();
         let account = book.account(view.store, view.actor.user_id())?;
         Ok(Some(Self { policy, book, account }))
     }

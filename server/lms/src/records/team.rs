@@ -156,13 +156,21 @@ pub(crate) fn max_attempts_used(
 }
 
 /// Fills in a team submission's text and comment, which are stored in only one member's record.
-pub(crate) fn with_text(store: &dyn Store, record: SubmissionRecord) -> StoreResult<SubmissionRecord> {
+pub(crate) fn with_text(store: &dyn Store, mut record: SubmissionRecord) -> StoreResult<SubmissionRecord> {
     if record.words_of_user_id.is_empty() {
         return Ok(record);
     }
+    remove_reason(store, &mut record)?;
     let key = key3(&record.assignment_id, &record.words_of_user_id, record.attempt);
     let written: SubmissionRecord = store.record(tables::Submissions, &key)?.unwrap_or_default();
     Ok(SubmissionRecord { text: written.text, comment: written.comment, ..record })
+}
+
+/// Removes the reason why staff made a submission, which is private to one student and the staff. Returns true if there
+/// was one.
+pub(crate) fn remove_reason(store: &dyn Store, record: &mut SubmissionRecord) -> StoreResult<bool> {
+    let Some(by_staff) = &mut record.by_staff else { return Ok(false) };
+    Ok(store.feature_level()? >= levels::REACH && !std::mem::take(&mut by_staff.reason).is_empty())
 }
 
 /// Returns the team that made a submission, with the members it had at the time. Lists only the members that the caller

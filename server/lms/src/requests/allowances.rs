@@ -9,7 +9,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};
-use crate::records::{anonymous, policy};
+use crate::records::{anonymous, assignment, policy};
 use crate::rules::{audit, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
@@ -23,18 +23,27 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let (store, course_id) = (view.store, &access.course.course_id);
     let book = Book::open(store, course_id, &policy::read(store, course_id)?.policy.unwrap_or_default())?;
+    let book = if access.is_staff() { book } else { book.for_students() };
+    // During anonymous grading, a TA could work out who wrote a late submission by seeing who has spent late days.
+    let is_assistant = access.is_staff() && !access.is_instructor();
+    let withheld = is_assistant
+        && allowances::assignments(store, course_id)?
+            .iter()
+            .any(|it| assignment::is_published(it) && anonymous::is_active(it));
+    let row = |student| {
+        if withheld {
+            Ok(v1::StudentAllowances { student: Some(student), allowances: Vec::new() })
+        } else {
+            balances(store, &book, student)
+        }
+    };
     let only = |student| -> Result<_> {
-        Ok(v1::ListAllowancesResponse { students: vec![balances(store, &book, student)?], ..Default::default() })
+        Ok(v1::ListAllowancesResponse { students: vec![row(student)?], withheld, ..Default::default() })
     };
     if !access.is_staff() && request.user.is_empty() {
         return only(lookup::person(store, view.actor.user_id())?);
     }
     access.require_staff()?;
-    // During anonymous grading, only instructors may see the balances. A TA could otherwise work out who wrote a late
-    // submission by seeing who has spent late days.
-    if allowances::assignments(store, course_id)?.iter().any(anonymous::is_active) {
-        access.require_instructor()?;
-    }
     if !request.user.is_empty() {
         return only(enrollment::require_student(store, &access, &request.user)?);
     }
@@ -44,9 +53,9 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
         if !enrollment::is_graded_student(&record) || !access.sees(&record) {
             return Ok(None);
         }
-        Ok(Some(balances(store, &book, lookup::person(store, &record.user_id)?)?))
+        Ok(Some(row(lookup::person(store, &record.user_id)?)?))
     })?;
-    Ok(v1::ListAllowancesResponse { students, next_page_token })
+    Ok(v1::ListAllowancesResponse { students, next_page_token, withheld })
 }
 
 /// Gives a student extra units of an allowance, such as late days. A negative number removes extra units given earlier.

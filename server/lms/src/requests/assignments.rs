@@ -10,6 +10,7 @@
 //! deleted or unpublished.
 
 use lectern_grading::points;
+use lectern_grading::results::Occasion;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
 use lectern_proto::v1::{self, EventKind, SubmissionType};
 
@@ -406,9 +407,14 @@ fn check_quiz(store: &dyn Store, before: Option<&AssignmentRecord>, settings: &v
     Ok(())
 }
 
-fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, notify_students: bool) -> StoreResult<()> {
+fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, notify_students: bool) -> Result<()> {
     tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), assignment);
     teams::update_team_set_index(tx, assignment)?;
+    let has_formulas = !admission::prerequisite(assignment).is_empty()
+        || policy::read(&*tx.store, &assignment.course_id)?.bindings.is_some();
+    if has_formulas {
+        formulas::bind(tx, &assignment.course_id, Occasion::OtherChange)?;
+    }
     if let Some(settings) = assignment.settings.as_ref().filter(|settings| settings.published && !assignment.deleted) {
         schedule::release(tx, settings.unlock_at_ms, &assignment.course_id, &assignment.assignment_id);
     }

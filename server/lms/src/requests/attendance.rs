@@ -4,8 +4,8 @@
 //! checked in. Assignment groups, dropped scores, excuses and posting therefore work as for any grade.
 //!
 //! A student who misses a meeting and attends another section's meeting instead is that section's *guest*. A TA who is
-//! limited to that section can check the guest in, but only if the assignment takes no submissions and the guest has no
-//! grade other than an absence.
+//! limited to that section can check the guest in, but only if the assignment is a meeting that the guest has, and the
+//! guest has no grade other than an absence.
 
 mod codes;
 
@@ -15,7 +15,7 @@ use lectern_proto::v1::{self, EventKind, Presence};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
-use crate::records::assignment::points_possible;
+use crate::records::assignment::{self, points_possible};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, audience, dates, effective_attempt, extension, grade, late_terms};
 use crate::rules::checks::scores;
@@ -27,7 +27,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
 use crate::store::words::{because, trail};
-use crate::store::{Order, Store, limits, lookup};
+use crate::store::{Order, Store, StoreResult, levels, limits, lookup};
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};
 
@@ -83,6 +83,9 @@ pub(crate) fn mark_attendance(
         let username = lookup::person(&*tx.store, &student.user_id)?.username;
         let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
         if !access.sees(&student) {
+            if score > points_possible(&assignment) && tx.context.feature_level >= levels::REACH {
+                return refuse(because::extra_credit_for_guest(&username));
+            }
             if room_id.is_empty() {
                 return refuse(because::room_needs_section());
             }
@@ -140,8 +143,18 @@ fn assists_in(access: &CourseAccess, section_id: &str) -> bool {
 }
 
 /// Returns true if the caller may give this assignment's points to students of any section.
-fn admits_guests(access: &CourseAccess, assignment: &AssignmentRecord) -> bool {
-    !access.is_limited() || !assignment.settings.as_ref().is_some_and(dates::takes_submissions)
+fn admits_guests(store: &dyn Store, access: &CourseAccess, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    let is_meeting = if store.feature_level()? >= levels::REACH {
+        assignment::is_meeting(assignment)
+    } else {
+        !assignment.settings.as_ref().is_some_and(dates::takes_submissions)
+    };
+    Ok(!access.is_limited() || is_meeting)
+}
+
+/// Returns true if a student can attend. Being a guest gives nobody an assignment that is only for other sections.
+fn can_attend(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> StoreResult<bool> {
+    Ok(store.feature_level()? < levels::REACH || audience::includes(store, assignment, &student.user_id)?)
 }
 
 /// Looks up a student by name. The student must be visible to the caller, unless the caller may check in guests from
@@ -155,7 +168,8 @@ fn find_attendee(
     if let Some(user) = lookup::user(store, name)?.and_then(|record| record.user)
         && let Some(student) = enrollment::find(store, &access.course.course_id, &user.user_id)?
         && enrollment::is_graded_student(&student)
-        && (access.sees(&student) || admits_guests(access, assignment))
+        && (access.sees(&student)
+            || (admits_guests(store, access, assignment)? && can_attend(store, assignment, &student)?))
     {
         return Ok(student);
     }

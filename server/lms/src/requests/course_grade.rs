@@ -8,12 +8,14 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::admission::{self, Admissions};
+use crate::records::allowances::{Account, Book};
 use crate::records::audience;
 use crate::records::course_totals::Ledger;
-use crate::records::{anonymous, assignment, dates, final_grade, late_terms};
+use crate::records::quizzes::attempt;
+use crate::records::{anonymous, assignment, dates, final_grade, forecast, late_terms, submission};
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
-use crate::store::refusal::{Failure, Result, refuse};
+use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, lookup};
@@ -43,38 +45,50 @@ pub fn explain_course_grade(
     let row = ledger.row(view.store, course_id, user_id)?;
     let marks = ledger.marks(&row, posted_only);
     let completed = access.course.state() == CourseState::Completed;
+    let book = Book::open(view.store, course_id, &ledger.policy)?;
+    let account = if posted_only { book.for_students() } else { book }.account(view.store, user_id)?;
     let mut open = Vec::new();
     for (index, (assignment, mark)) in ledger.assignments.iter().zip(&marks).enumerate() {
-        if !completed && is_open(view, &access, assignment, user_id, *mark)? {
+        if !completed && is_open(view, &access, assignment, user_id, *mark, &account)? {
             open.push(index);
         }
     }
+    let open = forecast::open_work(view, &access, &ledger, user_id, &open)?;
     let totals = ledger.totals(&marks);
     let total = Some(ledger.total(&totals, final_override));
     Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..ledger.explain(&marks, &open) })
 }
 
 /// Returns true if a student can still get a score for an assignment. They can't if it closed without a submission, or
-/// if it is a retake that costs more than is left of their allowance.
+/// if a retake or its lateness costs more than is left of their allowance.
 fn is_open(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user_id: &str,
     mark: Mark,
+    account: &Account,
 ) -> Result<bool> {
     if !mark.is_open() {
         return Ok(false);
     }
-    if mark.done || anonymous::is_active(assignment) {
+    let id = &assignment.assignment_id;
+    if (access.is_staff() && anonymous::is_active(assignment))
+        || submission::attempts_used(view.store, id, user_id)? > 0
+        || attempt::has_open_attempt(view.store, id, user_id)?
+    {
         return Ok(true);
     }
-    match late_terms::require_retake_paid(view.store, assignment, user_id) {
-        Err(Failure::Refused(_)) => return Ok(false),
-        other => other?,
+    let retake = assignment.settings.as_ref().and_then(|settings| settings.retake.as_ref());
+    if retake
+        .is_some_and(|it| !account.has_taken(assignment) && account.left(&it.allowance, None).unwrap_or(0) < it.units)
+    {
+        return Ok(false);
     }
     let is_on_paper = !assignment.settings.as_ref().is_some_and(dates::takes_submissions);
-    Ok(is_on_paper || !dates::effective(view.store, &access.course, assignment, user_id)?.is_past_lock(view.now_ms))
+    let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
+    let unpaid = late_terms::unpaid_allowance(view.store, &access.course, assignment, user_id, &dates, view.now_ms)?;
+    Ok(is_on_paper || (!dates.is_past_lock(view.now_ms) && unpaid.is_none()))
 }
 
 /// Lists the students that the caller can see, and whether each meets an assignment's prerequisite or has had it

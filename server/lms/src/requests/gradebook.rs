@@ -39,7 +39,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
-use crate::records::audience::{self, Status};
+use crate::records::audience;
 use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{anonymous, assignment_counts, extension, final_grade, recalculation, submission};
@@ -78,6 +78,7 @@ pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Resu
         next_page_token,
         recalculating: recalculation::is_pending(view.store, &gradebook.access.course.course_id, view.now_ms)?,
         calculated_columns: gradebook.ledger.rules.column_names(),
+        rule_warnings: gradebook.ledger.rules.warnings(),
         groups: gradebook.ledger.groups,
     })
 }
@@ -253,8 +254,7 @@ impl<'a> Gradebook<'a> {
         for (index, column) in self.columns.iter().enumerate() {
             let assignment = &self.ledger.assignments[index];
             let cell = row.cell(assignment.number);
-            let not_assigned =
-                cell.excused && audience::status(store, assignment, enrollment, cell)? == Status::NotAssigned;
+            let not_assigned = cell.context.not_assigned;
             if anonymous::is_active(assignment) {
                 cells.push(GradebookCell {
                     hidden: true,
@@ -282,7 +282,9 @@ impl<'a> Gradebook<'a> {
             });
         }
         let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
-        let grade = self.ledger.grade(&totals, final_grade::read(store, &enrollment.course_id, user_id)?);
+        let record = final_grade::read(store, &enrollment.course_id, user_id)?;
+        let correction = record.as_ref().map(|record| record.correction.clone()).unwrap_or_default();
+        let grade = self.ledger.grade(&totals, record);
         Ok(GradebookRow {
             student: Some(PersonRef { user_id: user_id.clone(), username: user.username, name: user.name }),
             sis_user_id: user.sis_user_id,
@@ -297,6 +299,7 @@ impl<'a> Gradebook<'a> {
             groups: self.ledger.group_totals(&totals),
             total: Some(grade.total),
             calculated: grade.columns,
+            correction,
             is_final: open.not_due.is_empty() || self.access.course.state() == v1::CourseState::Completed,
             not_due: open.not_due,
             open_extensions: open.extensions,
@@ -403,9 +406,15 @@ fn sortable_name(name: &str) -> String {
     }
 }
 
-/// Escapes text so that a spreadsheet won't treat it as a formula.
+/// Escapes text so that a spreadsheet won't treat it as a formula. A negative number, such as the grade -3, is none.
 pub(crate) fn text_cell(text: &str) -> String {
-    if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{text}") } else { text.into() }
+    let is_number =
+        |digits: &str| digits.splitn(2, '.').all(|part| !part.is_empty() && part.bytes().all(|it| it.is_ascii_digit()));
+    if !text.strip_prefix('-').is_some_and(is_number) && text.starts_with(['=', '+', '-', '@', '\t', '\r']) {
+        format!("'{text}")
+    } else {
+        text.into()
+    }
 }
 
 /// Encodes rows as comma-separated CSV.

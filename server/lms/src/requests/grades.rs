@@ -24,7 +24,9 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
-use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, group, late_terms, late_work, lateness};
+use crate::records::{
+    anonymous, dates, effective_attempt, final_grade, forecast, grade, group, late_terms, late_work, lateness,
+};
 use crate::rules::settle;
 use crate::rules::team_grades::TeamGrade;
 use crate::store::hex::to_hex;
@@ -106,7 +108,11 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
         last_key = Some(key);
     }
     response.not_assigned = not_assigned(view, &access, &ledger)?;
-    response.groups = group::without_unpublished(ledger.groups, &ledger.assignments);
+    if !request.what_if.is_empty() {
+        response.projection = Some(forecast::what_if(view, &access, &mut ledger, &request.what_if)?);
+    }
+    response.groups =
+        group::without_unpublished(ledger.groups, &assignment::only_visible(view.store, &access, ledger.assignments)?);
     response.policy = Some(ledger.policy);
     if let Some(terms) = late_terms::Terms::of_caller(view, &access)? {
         terms.add_to_grades(&mut response);
@@ -114,12 +120,12 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     Ok(response)
 }
 
-/// Returns the assignments that a formula uses but that are only assigned to other sections. Clients need these to
-/// calculate what-if grades.
+/// Returns the assignments that a formula names but that are only assigned to other sections. Version 0.3 needs these
+/// to calculate what-if grades.
 fn not_assigned(view: &View<'_>, access: &CourseAccess, ledger: &Ledger) -> Result<Vec<v1::GradebookColumn>> {
     let mut columns = Vec::new();
     for (index, assignment) in ledger.assignments.iter().enumerate() {
-        if ledger.rules.uses(index) && !assignment::is_visible(view.store, access, assignment)? {
+        if ledger.rules.names(index) && !assignment::is_visible(view.store, access, assignment)? {
             columns.push(v1::GradebookColumn {
                 assignment_id: assignment.assignment_id.clone(),
                 slug: assignment.slug.clone(),

@@ -1,12 +1,14 @@
 //! A course's grading policy: the grading scheme (e.g. letter grades) and the course-wide rules for late and missing
 //! work.
 
+use lectern_grading::results::Occasion;
 use lectern_grading::{Percent, SchemeError, contract, scheme};
 use lectern_proto::internal::v1::{GradingPolicyRecord, Words};
 use lectern_proto::v1::{self, EventKind, GradingPolicy};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
+use crate::records::course_totals::Ledger;
 use crate::records::{assignment, group, late_settings, lateness, policy};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, missing, settle, unknown_fields};
@@ -23,7 +25,12 @@ pub fn get_grading_policy(
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let record = policy::read(view.store, &access.course.course_id)?;
     let mut groups = group::list(view.store, &access.course.course_id)?;
-    if !access.is_staff() {
+    let mut response = v1::GetGradingPolicyResponse::default();
+    if access.is_staff() {
+        let rules = Ledger::open(view.store, &access.course.course_id)?.rules;
+        response.meanings = rules.meanings();
+        response.rule_warnings = rules.warnings();
+    } else {
         let published = assignment::visible_assignments(view.store, &access)?;
         groups = group::without_unpublished(groups, &published);
     }
@@ -31,6 +38,7 @@ pub fn get_grading_policy(
         policy: Some(record.policy.unwrap_or_default()),
         groups,
         revision: record.revision,
+        ..response
     })
 }
 
@@ -62,7 +70,10 @@ pub(crate) fn update_grading_policy(
     {
         settle::late_rules_changed(tx, course_id, None)?;
     }
-    let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1 };
+    let has_new_formulas = (&old.columns, &old.results) != (&policy.columns, &policy.results);
+    let keeps_level_10 = before.keeps_level_10 && !has_new_formulas;
+    let after =
+        GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1, keeps_level_10, ..before.clone() };
     let subject = access.course.slug.clone();
     let (before, after_text) = (
         describe_for_audit(&before.policy.unwrap_or_default()),
@@ -80,6 +91,9 @@ pub(crate) fn update_grading_policy(
         },
     );
     tx.put(tables::GradingPolicies, key1(course_id), &after);
+    if has_new_formulas {
+        formulas::bind(tx, course_id, Occasion::Saved)?;
+    }
     if is_missing_changed || !settle::is_active(&*tx.store)? {
         missing::schedule_all_sweeps(tx, course_id)?;
     }

@@ -44,8 +44,9 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
             Err(error) => return Err(error),
         };
         let ledger = Ledger::open(view.store, &access.course.course_id)?;
-        let mut course = course_summary(view, &access, &ledger.assignments, &mut home.unread)?;
-        let unread = notifications::unread(view, &access, &ledger.assignments)?;
+        let assignments = assignment::only_visible(view.store, &access, ledger.assignments.clone())?;
+        let mut course = course_summary(view, &access, &assignments, &mut home.unread)?;
+        let unread = notifications::unread(view, &access, &assignments)?;
         course.unread_notifications = u32::try_from(unread.len()).unwrap_or(u32::MAX);
         if access.is_student() {
             home.unread.extend(unread);

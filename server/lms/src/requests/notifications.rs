@@ -18,7 +18,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::assignment::{self, points_possible};
-use crate::records::{dates, extension, grade};
+use crate::records::{dates, extension, grade, policy};
 use crate::requests::{announcements, graders, retention, threads};
 use crate::store::hex::to_hex;
 use crate::store::keys::{ID_BYTES, key1, key2};
@@ -227,9 +227,24 @@ fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
         });
     }
     found.extend(retention::deletion_notice(view, access)?);
+    found.extend(corrected_grades(view, access)?);
     found.extend(checkers::problems(view, access)?);
     found.extend(extensions::requested(view, access)?);
     recent_with_read_state(view, found)
+}
+
+/// Tells an instructor that an upgrade corrected some of the course's grades.
+fn corrected_grades(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Notification>> {
+    let record = policy::read(view.store, &access.course.course_id)?;
+    Ok((record.corrections > 0 && access.is_instructor()).then(|| Notification {
+        id: format!("{}-{}", id_prefix(NotificationKind::GradesCorrected), access.course.course_id),
+        kind: NotificationKind::GradesCorrected.into(),
+        course_slug: access.course.slug.clone(),
+        title: access.course.title.clone(),
+        at_ms: record.corrected_at_ms,
+        count: record.corrections,
+        ..Notification::default()
+    }))
 }
 
 /// Drops expired notifications, and sets the `unread` flag on the rest.
@@ -307,6 +322,7 @@ fn id_prefix(kind: NotificationKind) -> &'static str {
         NotificationKind::Assignment => "assignment",
         NotificationKind::Material => "material",
         NotificationKind::Announcement => "announcement",
+        NotificationKind::GradesCorrected => "grades-corrected",
         NotificationKind::Deletion => "deletion",
         NotificationKind::CheckFailed => "check-failed",
         NotificationKind::CheckerTotal => "checker-total",

@@ -1,27 +1,26 @@
 //! Keeps a course's formulas valid: its calculated columns, its result table and its prerequisites.
 //!
-//! A change is only refused if it introduces new errors. A formula can also break without being edited, for example
-//! when a group gets more assignments than the formula has weights. The broken formula can't be evaluated, but doesn't
-//! block other changes.
+//! A change is only refused if it introduces new errors. A formula can also stop fitting the course without being
+//! edited, for example when a group gets more assignments than the formula has weights. Staff are then warned.
 
 use std::mem::discriminant;
 
 use lectern_grading::formula::{self, ErrorKind};
-use lectern_grading::results::{self, FormulaProblem, TableError};
+use lectern_grading::results::{self, FormulaProblem, Occasion, TableError};
 use lectern_grading::{Percent, points};
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::AssignmentRecord;
-use lectern_proto::v1::{AssignmentGroup, AssignmentSettings, GradingPolicy};
+use lectern_proto::internal::v1::{AssignmentRecord, GradingPolicyRecord};
+use lectern_proto::v1::{AssignmentSettings, GradingPolicy};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
-use crate::records::assignment::MAX_ASSIGNMENTS;
-use crate::records::{admission, course_totals, group, policy};
+use crate::records::outline::StoredOutline;
+use crate::records::{admission, policy};
 use crate::rules::audit;
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
-use crate::store::{Store, levels, paging, tables, validate};
+use crate::store::{Store, levels, tables, validate};
 
 /// The maximum size of a formula in bytes. The parser has a lower limit in characters.
 const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;
@@ -52,7 +51,7 @@ pub(crate) fn check_policy(
     if (&after.columns, &after.results) == (&before.columns, &before.results) {
         return Ok(());
     }
-    let mut course = Course::read(store, course_id)?;
+    let mut course = StoredOutline::read(store, course_id)?;
     for name in after.columns.iter().map(|column| &column.name) {
         let is_new = before.columns.iter().all(|column| column.name != *name);
         let mut slugs = course.groups.iter().map(|it| &it.slug).chain(course.assignments.iter().map(|it| &it.slug));
@@ -62,6 +61,7 @@ pub(crate) fn check_policy(
     }
     let old = course.problems();
     course.policy = after.clone();
+    course.bind(Occasion::Saved);
     let was_there = |problem: &FormulaProblem| {
         let conditions = before.results.iter().map(|row| &row.condition);
         let mut formulas = before.columns.iter().map(|column| &column.formula).chain(conditions);
@@ -89,11 +89,11 @@ pub(crate) fn check_prerequisite(
         return Ok(());
     }
     access.require_instructor()?;
-    let mut course = Course::read(store, &access.course.course_id)?;
+    let mut course = StoredOutline::read(store, &access.course.course_id)?;
     let changed =
         AssignmentRecord { slug: slug.into(), settings: Some(settings.clone()), ..AssignmentRecord::default() };
     match course.assignments.iter_mut().find(|assignment| assignment.slug == slug) {
-        Some(assignment) => *assignment = changed,
+        Some(assignment) => assignment.settings = changed.settings,
         None => course.assignments.push(changed),
     }
     let place = results::Place::Prerequisite(slug.into());
@@ -105,11 +105,22 @@ pub(crate) fn check_deletion(store: &dyn Store, course_id: &str, id: &str) -> Re
     if store.feature_level()? < levels::FORMULAS {
         return Ok(());
     }
-    let mut course = Course::read(store, course_id)?;
+    let mut course = StoredOutline::read(store, course_id)?;
     let old = course.problems();
     course.groups.retain(|group| group.group_id != id);
     course.assignments.retain(|assignment| assignment.assignment_id != id);
     course.problems_since(&old).iter().try_for_each(refuse_lost_name)
+}
+
+/// Stores what a course's formulas refer to, after a formula or an assignment has changed.
+pub(crate) fn bind(tx: &mut Tx<'_, '_>, course_id: &str, occasion: Occasion) -> Result<()> {
+    let mut course = StoredOutline::read(&*tx.store, course_id)?;
+    course.bind(occasion);
+    let record = policy::read(&*tx.store, course_id)?;
+    if record.bindings != course.bindings {
+        tx.put(tables::GradingPolicies, key1(course_id), &GradingPolicyRecord { bindings: course.bindings, ..record });
+    }
+    Ok(())
 }
 
 /// Writes an audit entry for each column that changed, and one if the result table changed.
@@ -190,32 +201,9 @@ fn refuse_lost_name(problem: &FormulaProblem) -> Result<()> {
     }
 }
 
-/// A course's formulas, and the groups and assignments that formulas can refer to.
-struct Course {
-    policy: GradingPolicy,
-    groups: Vec<AssignmentGroup>,
-    /// All assignments, including unpublished ones.
-    assignments: Vec<AssignmentRecord>,
-}
-
-impl Course {
-    fn read(store: &dyn Store, course_id: &str) -> Result<Self> {
-        let mut assignments = Vec::new();
-        paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |assignment| {
-            if !assignment.deleted {
-                assignments.push(assignment);
-            }
-            Ok(())
-        })?;
-        let policy = policy::read(store, course_id)?.policy.unwrap_or_default();
-        Ok(Self { policy, groups: group::list(store, course_id)?, assignments })
-    }
-
+impl StoredOutline {
     fn problems(&self) -> Vec<FormulaProblem> {
-        let infos: Vec<_> = self.assignments.iter().map(course_totals::assignment_info).collect();
-        let prerequisites = self.assignments.iter().map(|it| (&*it.slug, admission::prerequisite(it)));
-        let prerequisites: Vec<_> = prerequisites.filter(|(_, formula)| !formula.is_empty()).collect();
-        results::problems(&self.policy, &self.groups, &infos, &prerequisites)
+        results::problems_in(&self.policy, &self.outline())
     }
 
     /// Returns the problems that are not among `old`.

@@ -94,6 +94,9 @@ pub const RUNNER_PAUSES: u32 = 10;
 pub const OPTION_WEIGHTS: u32 = 10;
 /// From this level, assignments, announcements and excuses can be limited to specific sections.
 pub const AUDIENCES: u32 = 10;
+/// From this level, apply checks each write's role and reach, only meetings admit guests, and neither a hidden score
+/// nor a teammate's reason shows to a student.
+pub const REACH: u32 = 11;
 /// From this level, administrators can change usernames.
 pub const USERNAME_CHANGES: u32 = 10;
 /// From this level, counts of submissions, grades and opened materials leave out students who left the course.
@@ -107,6 +110,8 @@ pub const DERIVED_GRADES: u32 = 10;
 pub const SCORE_CAUSES: u32 = 11;
 /// From this level, courses can have calculated columns, a result table and prerequisites.
 pub const FORMULAS: u32 = 10;
+/// From this level, formulas are bound to assignments and groups, and course grades use the corrected calculation.
+pub const BOUND_FORMULAS: u32 = 11;
 /// From this level, mail also reports announcements, moved dates and decisions, and tells staff about questions and
 /// requests.
 pub const MORE_MAIL: u32 = 10;
@@ -142,6 +147,11 @@ pub fn required_level(body: &Body) -> u32 {
 /// command. The first matching arm wins, so higher levels come first.
 fn needed_by_fields(body: &Body) -> u32 {
     match body {
+        Body::UpdateGradingPolicy(request)
+            if request.policy.iter().flat_map(|it| &it.results).any(|row| row.passes.is_some()) =>
+        {
+            BOUND_FORMULAS
+        }
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
         Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
         Body::SignInWithClaims(claims) if !claims.current_token_id.is_empty() => SAME_PERSON,

@@ -22,7 +22,7 @@ pub struct Change {
 }
 
 /// The changed keys in each table, with their new values. `None` marks a deletion.
-type Layer = BTreeMap<Table, BTreeMap<Vec<u8>, Option<Vec<u8>>>>;
+pub(crate) type Layer = BTreeMap<Table, BTreeMap<Vec<u8>, Option<Vec<u8>>>>;
 
 /// A base store with two layers of changes on top.
 ///

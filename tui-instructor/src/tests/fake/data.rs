@@ -338,6 +338,7 @@ pub(super) fn policy() -> v1::GetGradingPolicyResponse {
         }),
         groups: vec![group("g1", "homework", "Homework", 6_000, 1), group("g2", "project", "The project", 4_000, 0)],
         revision: 1,
+        ..Default::default()
     }
 }
 

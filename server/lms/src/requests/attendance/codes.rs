@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CheckInRecord, RoomCodeRecord};
 use lectern_proto::v1::{self, EventKind};
 
-use super::{admits_guests, assists_in, host_section, is_absence, open_meeting, record, room};
+use super::{admits_guests, assists_in, can_attend, host_section, is_absence, open_meeting, record, room};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
@@ -13,7 +13,7 @@ use crate::rules::audit;
 use crate::store::keys::{NO_ID, key1, key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
 /// How long a code works by default. A short lifetime makes it harder to share the code with absent students.
 const DEFAULT_SECONDS: u32 = 5 * 60;
@@ -56,6 +56,10 @@ pub(crate) fn open_room_code(
             break code;
         }
     };
+    let is_for_guests =
+        assignment::is_meeting(&assignment) && !(access.is_limited() && score > points_possible(&assignment));
+    let members_only = !admits_guests(&*tx.store, &access, &assignment)?
+        || (section_id.is_some() && !is_for_guests && tx.context.feature_level >= levels::REACH);
     let key = key3(course_id, &assignment.assignment_id, section_id.as_deref().unwrap_or(NO_ID));
     let record = RoomCodeRecord {
         assignment_id: assignment.assignment_id.clone(),
@@ -65,7 +69,7 @@ pub(crate) fn open_room_code(
         opened_at_ms: now_ms,
         expires_at_ms: now_ms + i64::from(seconds) * 1000,
         score,
-        members_only: !admits_guests(&access, &assignment),
+        members_only,
     };
     tx.put(tables::RoomCodes, key, &record);
     let entry = audit::Entry {
@@ -126,7 +130,9 @@ pub(crate) fn check_in(tx: &mut Tx<'_, '_>, request: &v1::CheckInRequest) -> Res
     access.require_open()?;
     let assignment = open_meeting(&*tx.store, &access, &code.assignment_id)?;
     let student = access.enrollment.clone().unwrap_or_default();
-    if code.members_only && !sections::contains(&student, &code.section_id) {
+    if (code.members_only && !sections::contains(&student, &code.section_id))
+        || !can_attend(&*tx.store, &assignment, &student)?
+    {
         return refuse(because::room_code_of_other_section());
     }
     let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;

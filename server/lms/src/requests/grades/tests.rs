@@ -278,7 +278,8 @@ fn my_grades_are_paged() {
     class.world.now_ms += 1;
     let (mut token, mut listed) = (String::new(), Vec::new());
     loop {
-        let request = v1::ListMyGradesRequest { course: "cs101".into(), page_size: 2, page_token: token };
+        let request =
+            v1::ListMyGradesRequest { course: "cs101".into(), page_size: 2, page_token: token, ..Default::default() };
         let page = class.world.query("ada", |view| list_my_grades(view, &request)).unwrap();
         assert_eq!((page.current_score, page.current_possible), (9 * POINT, 10 * POINT));
         listed.extend(page.grades.into_iter().map(|grade| (grade.assignment_slug, grade.missing)));

@@ -26,6 +26,7 @@ use crate::rules::checks::{outcome, walk};
 use crate::rules::deadline_sweep;
 use crate::rules::preview;
 use crate::rules::quizzes::closing;
+use crate::rules::reach::Permit;
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, batches};
 use crate::store::hex::to_hex;
@@ -67,7 +68,7 @@ fn preview_page(view: &View<'_>, request: &v1::PreviewRuleChangesRequest) -> Res
     preview::run(view, |tx| {
         for change in &request.changes {
             tx.context.index += 1;
-            let lower = apply_change(tx, change)?;
+            let lower = Permit::preview(tx, &access, |tx| apply_change(tx, change))?;
             run_jobs(tx, (&after, last))?;
             let page = batches::next_students(&*tx.store, course_id, &[], &after, PAGE)?;
             // The second round covers what the first one's jobs have queued.

@@ -69,7 +69,7 @@ pub(super) fn delete(
             let record: SubmissionRecord = decode(table, value)?;
             if !cursor.user_id.is_empty() && record.member_user_ids.len() > 1 {
                 // Keep team submissions. The other members' records may refer to this record's text and files.
-                return Ok(0);
+                return remove_reasons(tx, &record);
             }
             // Count a team submission once, on the member's record that holds the text.
             cursor.submissions += u32::from(record.words_of_user_id.is_empty());
@@ -277,6 +277,21 @@ fn delete_late_work_request(
     tx.delete(tables::PendingExtensionRequests, key.to_vec());
     tx.delete(tables::ExtensionRequests, key.to_vec());
     Ok(1 + work)
+}
+
+/// Removes the reason why staff submitted for a student from every member's copy of the team's submission.
+fn remove_reasons(tx: &mut Tx<'_, '_>, submission: &SubmissionRecord) -> Result<usize> {
+    let mut removed = 0;
+    for user_id in submission.member_user_ids.iter().filter(|_| submission.words_of_user_id.is_empty()) {
+        let key = key3(&submission.assignment_id, user_id, submission.attempt);
+        if let Some(mut copy) = tx.store.record(tables::Submissions, &key)?
+            && team::remove_reason(&*tx.store, &mut copy)?
+        {
+            tx.put(tables::Submissions, key, &copy);
+            removed += 1;
+        }
+    }
+    Ok(removed)
 }
 
 /// Deletes a user's read markers for a course. The markers record which questions the user has seen and how far the

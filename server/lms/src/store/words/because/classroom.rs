@@ -7,6 +7,8 @@ refusals! {
     section_has_announcement(section, title) WrongState: "the announcement `{title}` is for the section `{section}`",
         "delete the announcement first";
     not_your_section(section) WrongRole: "you are not a teaching assistant of the section `{section}`";
+    beyond_your_sections(slug) WrongRole: "`{slug}` is also for students outside your sections", "ask an instructor";
+    beyond_reach() WrongRole: "this would change coursework that you may not change", "ask an instructor";
     room_needs_section() InvalidArgument: "you assist in several sections", "name the one that meets";
     no_attendance_for(slug) WrongType: "`{slug}` is a quiz, has a rubric or is graded anonymously",
         "take attendance in an assignment that has only points";
@@ -17,6 +19,7 @@ refusals! {
     marked_absent(slug) WrongState: "the staff marked you as absent from `{slug}`", "ask the staff in the room";
     graded_before_check_in(slug) WrongState: "the staff have already recorded a result for you in `{slug}`",
         "ask the staff in the room";
+    extra_credit_for_guest(student) WrongRole: "{student} is a guest, and can get at most the meeting's points";
     guest_has_grade(student) WrongRole: "{student} is in another section, whose staff have recorded a result",
         "ask an instructor";
     grade_is_not_attendance(student, slug) WrongState: "{student} has a grade in `{slug}` that is no check-in",

@@ -1,0 +1,126 @@
+//! Finds what lateness will take from scores that are still to come. The outlook and what-if grades both use this.
+
+use std::collections::BTreeMap;
+
+use lectern_grading::late_quote;
+use lectern_grading::results::OpenWork;
+use lectern_proto::v1;
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::allowances::Book;
+use crate::records::assignment::points_possible;
+use crate::records::course_totals::Ledger;
+use crate::records::gradebook_rows::Row;
+use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, late_rules, late_terms, lateness};
+use crate::store::refusal::{Result, refuse};
+use crate::store::validate;
+use crate::store::words::because;
+
+/// Prices a student's work on the assignments at `indexes` in the ledger. Overdue work counts as if it were submitted
+/// now, in that order.
+pub(crate) fn open_work(
+    view: &View<'_>,
+    access: &CourseAccess,
+    ledger: &Ledger,
+    user_id: &str,
+    indexes: &[usize],
+) -> Result<Vec<OpenWork>> {
+    let course = &access.course;
+    let row = Row::read(view.store, &course.course_id, user_id)?;
+    let book = Book::open(view.store, &course.course_id, &ledger.policy)?;
+    // The units that the overdue work so far would spend, by allowance and student.
+    let mut spent: BTreeMap<(String, String), u32> = BTreeMap::new();
+    let mut open = Vec::new();
+    for &index in indexes {
+        let assignment = &ledger.assignments[index];
+        let cell = row.cell(assignment.number);
+        let submission = effective_attempt::visible(view, access, assignment, user_id)?.submission;
+        let overdue = if access.is_staff() && anonymous::is_active(assignment) {
+            None
+        } else if let Some(submission) = &submission {
+            let status = lateness::status(submission);
+            status.due_at_ms.filter(|_| status.late).map(|due_ms| (due_ms, submission.submitted_at_ms))
+        } else {
+            let dates = dates::effective(view.store, course, assignment, user_id)?;
+            let can_submit =
+                assignment.settings.as_ref().is_some_and(dates::takes_submissions) && !dates.is_past_lock(view.now_ms);
+            dates.due_at_ms.filter(|_| can_submit && dates.is_late(view.now_ms)).map(|due_ms| (due_ms, view.now_ms))
+        };
+        let Some((due_ms, submitted_ms)) = overdue else {
+            open.push(OpenWork::on_time(index));
+            continue;
+        };
+        let rule = late_rules::of(view.store, course, &ledger.policy, assignment)?;
+        let late_ms = rule.late_ms(due_ms, submitted_ms);
+        let is_waived = cell.late_waived && cell.posted;
+        let mut units = cell.late_days;
+        if submission.is_none() || (cell.late_waived && !cell.posted) {
+            let user_ids = late_terms::submitters(view.store, assignment, user_id)?;
+            let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
+            let key = |user_id: &String| (rule.settings.allowance.clone(), user_id.clone());
+            for (payer, user_id) in payers.iter_mut().zip(&user_ids) {
+                payer.units =
+                    payer.units.map(|left| left.saturating_sub(spent.get(&key(user_id)).copied().unwrap_or(0)));
+            }
+            let shares = late_quote::quote(&rule, &payers, points_possible(assignment), late_ms).shares;
+            for (share, user_id) in shares.iter().zip(&user_ids) {
+                *spent.entry(key(user_id)).or_default() += share.units;
+            }
+            units = shares[0].units;
+        }
+        let late = !rule.is_on_time(late_ms, units);
+        open.push(OpenWork { index, rule, late_ms: if is_waived { 0 } else { late_ms }, units, late });
+    }
+    Ok(open)
+}
+
+/// Returns the totals that the calling student would have with some other scores. Excused work stays excused.
+pub(crate) fn what_if(
+    view: &View<'_>,
+    access: &CourseAccess,
+    ledger: &mut Ledger,
+    scores: &[v1::WhatIfScore],
+) -> Result<v1::GradeProjection> {
+    let user_id = view.actor.user_id();
+    let row = ledger.row(view.store, &access.course.course_id, user_id)?;
+    let mut marks = ledger.marks(&row, true);
+    let mut entered = BTreeMap::new();
+    let scores: BTreeMap<&String, Option<i64>> = scores.iter().map(|it| (&it.assignment_slug, it.score)).collect();
+    for (slug, score) in scores {
+        let found = ledger.assignments.iter().position(|it| it.slug == *slug && !row.cell(it.number).context.not_shown);
+        let Some(index) = found else { return refuse(because::no_assignment_for_you(slug, &access.course.slug)) };
+        marks[index].score = None;
+        marks[index].done = row.cell(ledger.assignments[index].number).attempts > 0;
+        if let Some(score) = score.filter(|_| !marks[index].excused) {
+            validate::points("score", score)?;
+            entered.insert(index, score);
+        }
+    }
+    let mut after_deductions = Vec::new();
+    for work in open_work(view, access, ledger, user_id, &entered.keys().copied().collect::<Vec<_>>())? {
+        let assignment = &ledger.assignments[work.index];
+        let score = entered[&work.index];
+        let mark = &mut marks[work.index];
+        *mark = work.mark(score, points_possible(assignment));
+        // A frozen grade keeps its deduction, and a score that staff gave without a submission has none.
+        let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
+        let is_on_paper = row.cell(assignment.number).attempts == 0
+            && posted.as_ref().is_some_and(|it| !it.automatic && it.entered_score > 0);
+        if let Some(posted) = posted.filter(|it| is_on_paper || (it.frozen.is_some() && it.attempt > 0)) {
+            mark.score = mark.score.max(Some(score - posted.points_deducted));
+            mark.late &= !is_on_paper;
+        }
+        if mark.score != Some(score) {
+            after_deductions.push(v1::WhatIfScore { assignment_slug: assignment.slug.clone(), score: mark.score });
+        }
+    }
+    let totals = ledger.totals(&marks);
+    let dropped = ledger.assignments.iter().zip(&totals.dropped).filter(|(_, dropped)| **dropped);
+    Ok(v1::GradeProjection {
+        total: Some(ledger.total(&totals, final_grade::visible(view.store, access, user_id)?)),
+        group_totals: ledger.group_totals(&totals),
+        dropped: dropped.map(|(assignment, _)| assignment.slug.clone()).collect(),
+        after_deductions,
+    })
+}

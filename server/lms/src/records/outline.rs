@@ -1,0 +1,82 @@
+//! Reads a course's grading rules, and the groups and assignments that they refer to.
+
+use lectern_grading::Edition;
+use lectern_grading::contract::{AssignmentInfo, Outline};
+use lectern_grading::results::{self, Occasion};
+use lectern_proto::internal::v1::{AssignmentRecord, FormulaBindings};
+use lectern_proto::v1::{AssignmentGroup, GradingPolicy};
+
+use crate::records::assignment::{self, MAX_ASSIGNMENTS};
+use crate::records::{admission, group, policy};
+use crate::store::keys::key1;
+use crate::store::refusal::Result;
+use crate::store::{Store, levels, paging, tables};
+
+/// The records behind an [`Outline`].
+#[derive(Clone)]
+pub(crate) struct StoredOutline {
+    pub policy: GradingPolicy,
+    pub groups: Vec<AssignmentGroup>,
+    /// All assignments, including unpublished ones, oldest first and without their descriptions.
+    pub assignments: Vec<AssignmentRecord>,
+    pub bindings: Option<FormulaBindings>,
+    pub edition: Edition,
+}
+
+impl StoredOutline {
+    pub(crate) fn read(store: &dyn Store, course_id: &str) -> Result<Self> {
+        let mut assignments = Vec::new();
+        paging::each(store, tables::Assignments, &key1(course_id), MAX_ASSIGNMENTS, |mut assignment| {
+            if let Some(settings) = assignment.settings.as_mut().filter(|_| !assignment.deleted) {
+                settings.description = String::new();
+                assignments.push(assignment);
+            }
+            Ok(())
+        })?;
+        let record = policy::read(store, course_id)?;
+        let is_old = record.keeps_level_10 || store.feature_level()? < levels::BOUND_FORMULAS;
+        let mut course = Self {
+            policy: record.policy.unwrap_or_default(),
+            groups: group::list(store, course_id)?,
+            assignments,
+            bindings: record.bindings,
+            edition: if is_old { Edition::Level10 } else { Edition::Current },
+        };
+        // After an upgrade, a job stores the bindings. Until it has run, reads must already give the same grades.
+        if course.bindings.is_none() {
+            course.bind(Occasion::Saved);
+        }
+        Ok(course)
+    }
+
+    /// Brings the bindings up to date. A course without formulas has none.
+    pub(crate) fn bind(&mut self, occasion: Occasion) {
+        let has_formulas = !self.policy.columns.is_empty()
+            || !self.policy.results.is_empty()
+            || self.assignments.iter().any(|it| !admission::prerequisite(it).is_empty());
+        let is_bound = has_formulas && self.edition == Edition::Current;
+        self.bindings = is_bound.then(|| results::bind(&self.policy, &self.outline(), occasion));
+    }
+
+    pub(crate) fn outline(&self) -> Outline<'_> {
+        let drafts = self.assignments.iter().filter(|it| !assignment::is_published(it));
+        let prerequisites = self.assignments.iter().map(|it| (&*it.slug, admission::prerequisite(it)));
+        Outline {
+            groups: &self.groups,
+            assignments: self.assignments.iter().map(assignment_info).collect(),
+            drafts: drafts.map(|it| &*it.assignment_id).collect(),
+            prerequisites: prerequisites.filter(|(_, formula)| !formula.is_empty()).collect(),
+            bindings: self.bindings.clone().unwrap_or_default(),
+            edition: self.edition,
+        }
+    }
+}
+
+fn assignment_info(assignment: &AssignmentRecord) -> AssignmentInfo<'_> {
+    AssignmentInfo {
+        assignment_id: &assignment.assignment_id,
+        slug: &assignment.slug,
+        group_id: assignment::group_id(assignment),
+        possible: assignment::points_possible(assignment),
+    }
+}
