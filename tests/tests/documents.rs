@@ -40,7 +40,9 @@ fn docs_have_no_broken_links() {
     let mut broken = Vec::new();
     for page in ["", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in).chain(pages_below("docs")) {
         let text = fs::read_to_string(&page).expect("pages are text");
-        let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+        // A link in a code block is only an example.
+        let prose: String = text.split("\n```").step_by(2).collect();
+        let links = prose.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         let dead = links.filter(|link| !is_valid_link(&page, link));
         broken.extend(dead.map(|link| format!("{}: {link}", page.display())));
     }
