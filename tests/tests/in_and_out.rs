@@ -327,12 +327,17 @@ fn exported_course_can_be_imported_into_another_cluster() {
     other.admin.run(&["course", "export", "cs102", "--output", text(&back)]).ok();
     let (mut before, mut after) = (read_archive(&file), read_archive(&back));
     for course in [&mut before, &mut after] {
+        course["course.json"]["slug"].take();
+        course["announcements.json"][0]["posted_at"].take();
         for (name, differs) in [("course.toml", "slug ="), ("announcements/room.md", "posted =")] {
             let lines = course[name].as_str().expect("a text").lines().filter(|line| !line.starts_with(differs));
             course[name] = lines.collect::<Vec<_>>().join("\n").into();
         }
     }
     assert_eq!(after, before);
+    other.admin.run(&["course", "export", "cs102", "--folder-only", "--force", "--output", text(&back)]).ok();
+    let folder = read_archive(&back);
+    assert!(folder["course.toml"].is_string() && folder["course.json"].is_null(), "{folder}");
 
     // `course pull` writes the whole course to a folder, so `course plan` finds no differences afterwards.
     let dir = class.cluster.path("pulled");
