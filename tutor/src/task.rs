@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 use std::sync::LazyLock;
 
-use lectern_search::{content_words, stemmed};
+use lectern_search::{content_words, sentences, stemmed};
 
 use crate::leaks::is_source_extension;
 
@@ -27,16 +27,17 @@ static WORK: LazyLock<Stems> = LazyLock::new(|| {
 static SOLVE: LazyLock<Stems> =
     LazyLock::new(|| stems("solve solution finish complete löse lösung resuelve resolver solución résous"));
 /// Words that ask for a program.
-static PROGRAM: LazyLock<Stems> = LazyLock::new(|| {
-    stems("program script function implement write code programm schreib schreibe programa programme código escribe")
-});
+static PROGRAM: LazyLock<Stems> =
+    LazyLock::new(|| stems("program script function implement programm programa programme"));
+/// Words that ask for code, which may be only an example.
+static CODE: LazyLock<Stems> = LazyLock::new(|| stems("write code python schreib schreibe código escribe"));
 /// Words that occur in tasks of every kind.
 static COMMON: LazyLock<Stems> = LazyLock::new(|| {
     stems(
         "100 after align all argument ask before between both call case character check column contain count def each \
          else end equal every file first follow format given grading hand has index input integer item keep last least \
          len like line list loop main md more most must needed negative neither new nor note number often one only order other \
-         output page part paste point print py python read requirement result return right same say second shows sort \
+         output own page part paste point print py python read requirement result return right same say second shows sort \
          state string submission submit take test text than three txt until up value variable whole while without word",
     )
 });
@@ -45,7 +46,7 @@ const ORDINALS: [&str; 5] = ["first one", "second two", "third three", "fourth f
 const MIN_PREFIX_BYTES: usize = 5;
 
 fn is_common(stem: &str) -> bool {
-    [&COMMON, &WORK, &SOLVE, &PROGRAM].iter().any(|words| words.contains(stem))
+    [&COMMON, &WORK, &SOLVE, &PROGRAM, &CODE].iter().any(|words| words.contains(stem))
 }
 
 /// A text that is prepared for comparing with tasks.
@@ -122,6 +123,8 @@ struct Part {
     labels: Stems,
     /// Its words that the course doesn't teach, including such labels.
     own: Stems,
+    /// All words of each of its longer sentences.
+    sentences: Vec<Stems>,
     /// Its numbers above 10.
     numbers: Stems,
     /// The words of its sample run.
@@ -188,6 +191,8 @@ impl Task {
         self.parts.iter().any(|part| {
             let own = message.count(&part.own);
             let labels = message.count(&part.labels);
+            let is_paraphrase = part.sentences.iter().any(|words| message.count(words) * 5 >= words.len() * 2);
+            let is_request = is_request || is_paraphrase || (labels > 0 && message.has_any(&CODE));
             // A label counts twice, whether or not the course teaches it.
             let score = message.count(&(&part.own - &part.labels)) + 2 * labels + usize::from(is_request);
             (own > 0 && score >= needed) || part.has_numbers_of(message)
@@ -212,6 +217,7 @@ impl Part {
         Part {
             own: &(&subject_words(&prose) | &labels) - taught,
             labels,
+            sentences: sentences(&prose).into_iter().map(stems).filter(|words| words.len() >= 10).collect(),
             numbers: stems(text).into_iter().filter(|it| it.parse().is_ok_and(|number: u64| number > 10)).collect(),
             sample: stems(&blocks).into_iter().filter(|it| it.starts_with(char::is_alphabetic)).collect(),
         }

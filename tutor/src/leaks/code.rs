@@ -102,15 +102,16 @@ impl KnownCode {
             || split_at_fences(text).step_by(2).flat_map(str::lines).any(|line| self.lacks_prose(line))
     }
 
-    /// Returns true if a code block has a new line. Lines that only calculate with values, as at an interactive prompt,
-    /// are allowed.
+    /// Returns true if a code block has a new line. Output is allowed, and so are lines that only calculate with
+    /// values, as at an interactive prompt.
     pub fn lacks_block_of(&self, text: &str) -> bool {
         let mut lines = split_at_fences(text).skip(1).step_by(2).flat_map(|block| without_language(block).lines());
         lines.any(|line| {
             let line = line.trim().trim_start_matches(">>>");
             let (code, comment) = line.split_once("# ").unwrap_or((line, ""));
             let code = tokens(code);
-            (!self.has(&code) && has_variable(&code)) || self.lacks_prose(comment)
+            let is_output = code.first().is_some_and(Token::is_number) && code.iter().all(Token::is_word);
+            (!self.has(&code) && has_variable(&code) && !is_output) || self.lacks_prose(comment)
         })
     }
 
@@ -205,7 +206,7 @@ fn has_variable(code: &[Token<'_>]) -> bool {
             && token.is_word()
             && !token.is_number()
             && !is_called
-            && !matches!(token.text, "True" | "False")
+            && !matches!(token.text, "True" | "False" | "in" | "else")
     })
 }
 

@@ -9,7 +9,7 @@ use crate::leaks::{is_about_programs, is_source_extension};
 use crate::request::Turn;
 use crate::task::{Stems, Task, Wording};
 
-/// The graded assignments that a student can still submit.
+/// The graded assignments that a student can read and still submit.
 pub(super) struct OpenWork(Vec<(v1::Assignment, Task)>);
 
 /// The open assignments that a question is about.
@@ -29,7 +29,7 @@ impl OpenWork {
             let settings = assignment.settings.as_ref()?;
             Some((assignment.clone(), Task::new(&assignment.slug, &settings.title, &settings.description, &taught)))
         };
-        OpenWork(asked.assignments.iter().filter(|it| is_open(it)).filter_map(describe).collect())
+        OpenWork(asked.assignments.iter().filter(|it| is_open(it) && !it.content_hidden).filter_map(describe).collect())
     }
 
     /// Returns the assignments that the question or the conversation before it names or describes, latest first.
@@ -62,8 +62,7 @@ impl OpenWork {
         let mut found: Vec<&v1::Assignment> = named.chain(described).map(|(assignment, _)| assignment).collect();
         // "Do my homework" means the one that is due next. With a number, it means work that is over.
         if found.is_empty() && message.asks_for_solution() && !text.contains(char::is_numeric) {
-            let visible =
-                self.0.iter().map(|(assignment, _)| assignment).filter(|it| !it.content_hidden && !is_quiz(it));
+            let visible = self.0.iter().map(|(assignment, _)| assignment).filter(|it| !is_quiz(it));
             found.extend(visible.min_by_key(|it| it.mine.and_then(|mine| mine.due_at_ms).unwrap_or(i64::MAX)));
         }
         found
