@@ -227,7 +227,7 @@ impl<'a> Evaluator<'a> {
             match items[..] {
                 [Err(Failure::Excused(at))] if argument.shape.items[0] == Some(at) => items[0] = Err(Failure::Left(at)),
                 [Err(Failure::NotAssigned(at))] if argument.shape.items[0] == Some(at) => {
-                    items[0] = Err(Failure::Absent(at))
+                    items[0] = Err(Failure::Absent(at));
                 }
                 _ => {}
             }

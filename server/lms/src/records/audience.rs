@@ -83,6 +83,9 @@ pub(crate) fn is_shown(
     assignment: &AssignmentRecord,
     student: &EnrollmentRecord,
 ) -> StoreResult<bool> {
+    if came_after_leaving(assignment, student) {
+        return Ok(false);
+    }
     if section_ids(assignment).is_empty() {
         return Ok(true);
     }
@@ -91,6 +94,12 @@ pub(crate) fn is_shown(
         cell.score = None;
     }
     Ok(status(store, assignment, student, cell)? != Status::NotAssigned)
+}
+
+/// Returns true if the student has left the course, and the assignment was published since.
+fn came_after_leaving(assignment: &AssignmentRecord, student: &EnrollmentRecord) -> bool {
+    let absence = student.absences.last().filter(|it| it.until_ms.is_none() && enrollment::has_left(student));
+    absence.is_some_and(|it| assignment.published_at_ms.unwrap_or(assignment.created_at_ms) >= it.from_ms)
 }
 
 /// Filters `members` down to the students that the assignment is assigned to.
@@ -130,16 +139,17 @@ pub(crate) fn row(
     user_id: &str,
 ) -> StoreResult<Row> {
     let mut row = Row::read(store, course_id, user_id)?;
-    if !assignments.iter().any(depends_on_sections) {
+    let student = enrollment::find(store, course_id, user_id)?.unwrap_or_default();
+    if !assignments.iter().any(depends_on_sections) && !enrollment::has_left(&student) {
         return Ok(row);
     }
-    let student = enrollment::find(store, course_id, user_id)?.unwrap_or_default();
     for assignment in assignments {
         let cell = row.cell(assignment.number);
         let status = status(store, assignment, &student, cell)?;
         let not_assigned = status == Status::NotAssigned;
-        let not_shown =
-            not_assigned || (cell.score.is_some() && !cell.posted && !is_shown(store, assignment, &student)?);
+        let not_shown = not_assigned
+            || came_after_leaving(assignment, &student)
+            || (cell.score.is_some() && !cell.posted && !is_shown(store, assignment, &student)?);
         if status != Status::Assigned || not_shown {
             let excused = cell.excused || status != Status::Assigned;
             row.set(

@@ -5,7 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::{AssignmentRecord, CommandRules, GradingPolicyRecord, QuizRecord, command::Body};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CommandRules, GradingPolicyRecord, ItemRecord, QuizRecord, command::Body,
+};
 use lectern_proto::v1::method_rules::{Reach, Role};
 use prost::Message as _;
 
@@ -274,7 +276,7 @@ fn require(is_in_reach: bool) -> Result<()> {
     if is_in_reach { Ok(()) } else { refuse(because::beyond_reach()) }
 }
 
-/// Returns a row without the counters and caches that one student's work can change.
+/// Returns a row without the fields that decide nobody's coursework, such as counters.
 fn rules_in(table: Table, row: Option<&[u8]>) -> StoreResult<Vec<u8>> {
     let Some(row) = row else { return Ok(Vec::new()) };
     Ok(match table {
@@ -283,6 +285,7 @@ fn rules_in(table: Table, row: Option<&[u8]>) -> StoreResult<Vec<u8>> {
             AssignmentRecord { settings, attachment_file_ids, deleted, ..AssignmentRecord::default() }.encode_to_vec()
         }
         Table::Quizzes => QuizRecord { asked: Vec::new(), ..decode(table, row)? }.encode_to_vec(),
+        Table::Items => ItemRecord { practice: false, ..decode(table, row)? }.encode_to_vec(),
         Table::GradingPolicies => decode::<GradingPolicyRecord>(table, row)?.policy.unwrap_or_default().encode_to_vec(),
         _ => row.to_vec(),
     })

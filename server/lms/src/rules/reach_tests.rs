@@ -147,3 +147,19 @@ fn teammate_does_not_read_the_reason() {
         assert_eq!([&class.ada, &class.bob].map(|it| read(it).unwrap().by_staff.unwrap().reason), ["", "in hospital"]);
     }
 }
+
+#[test]
+fn removed_student_sees_no_later_work() {
+    let mut class = class();
+    class.create_work("ines", "hw1", |_| {}).unwrap();
+    class.give_points("hw1", "ada", 80);
+    let state = Some(v1::EnrollmentState::Deleted.into());
+    let remove =
+        v1::UpdateEnrollmentRequest { course: "cs101".into(), user: "ada".into(), state, ..Default::default() };
+    class.world.run::<()>("ines", Body::UpdateEnrollment(remove)).unwrap();
+    class.advance(1);
+    class.create_work("ines", "hw2", |_| {}).unwrap();
+    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
+    let list = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    assert_eq!((list.grades.len(), list.total.unwrap().r#final), (1, Some(8_000)));
+}
