@@ -127,8 +127,8 @@ impl EditedFeedback {
 /// Returns the edits that the grader made since the sheet was written. Also returns the attempt and grade revision that
 /// the edits are based on.
 ///
-/// If the grader edited neither the score nor the comment, the returned attempt is the one that is already graded.
-/// Adding only feedback files doesn't move a grade to another attempt.
+/// If the grader didn't edit the score, the returned attempt is the one that is already graded.
+/// Feedback alone doesn't move a grade to another attempt.
 fn edits_since_fetch(
     row: &v1::SubmissionSummary,
     marks: Marks,
@@ -138,7 +138,7 @@ fn edits_since_fetch(
     let marks = marks.changed_from(&baseline.unwrap_or_else(|| Baseline::from_grade(row.grade.as_ref())));
     let fetched = fetched.unwrap_or_else(|| FetchedState::current(row));
     match &row.grade {
-        Some(grade) if marks.is_empty() => (marks, FetchedState { attempt: grade.attempt, ..fetched }),
+        Some(grade) if marks.score.is_none() => (marks, FetchedState { attempt: grade.attempt, ..fetched }),
         _ => (marks, fetched),
     }
 }

@@ -219,7 +219,7 @@ fn anonymous_rescoring_shuffles_audit_entries() {
 }
 
 #[test]
-fn pending_batches_are_cancelled_when_rubric_changes_again() {
+fn pending_batches_finish_before_rubric_changes_again() {
     let mut fixture = RubricFixture::new();
     let mut students = Vec::new();
     for at in 0..BATCH + 20 {
@@ -243,5 +243,5 @@ fn pending_batches_are_cancelled_when_rubric_changes_again() {
     fixture.set("ines", criteria_worth(3), 2).unwrap();
     fixture.class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     assert_eq!(count_with_score(&fixture, 8), BATCH + 20);
-    assert_eq!(fixture.audit("grade.rubric").len(), 2 * BATCH + 20, "the superseded rubric's batches are cancelled");
+    assert_eq!(fixture.audit("grade.rubric").len(), 2 * (BATCH + 20), "both changes reach every student");
 }
