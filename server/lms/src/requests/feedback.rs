@@ -152,7 +152,7 @@ fn share_if_equal(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &
     for other in team::co_submitters(tx.store, assignment_id, user_id, own.attempt)? {
         match grade::grade(tx.store, assignment_id, &other)? {
             Some(theirs) if (theirs.attempt, theirs.entered_score) == (own.attempt, own.entered_score) => {
-                grades.push(theirs)
+                grades.push(theirs);
             }
             _ => return Ok(false),
         }
