@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ollama_rs::Ollama;
 use reqwest::StatusCode;
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::stream::{Counts, End, Reader};

@@ -249,7 +249,7 @@ fn identifiers(description: &str) -> Vec<String> {
                 found.extend(name.contains('_').then(|| name.to_owned()));
             }
             None if token.trim_matches('_').contains('_') && lowercase.contains(&format!("`{token}(")) => {
-                found.push(token.to_owned())
+                found.push(token.to_owned());
             }
             _ => {}
         }

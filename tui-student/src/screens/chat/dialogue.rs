@@ -109,7 +109,7 @@ impl Dialogue {
             }
             Message::Practised(question) => self.quiz.on_question(request, question, cx),
             Message::PracticeAnswered(result) => {
-                self.topic = self.quiz.on_result(request, result, cx).or(self.topic.take())
+                self.topic = self.quiz.on_result(request, result, cx).or(self.topic.take());
             }
             _ => {}
         }

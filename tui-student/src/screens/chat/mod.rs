@@ -266,7 +266,7 @@ impl Screen<Student> for Chat {
             (Message::Mastery(levels), _) => _ = self.levels.finish(request, levels),
             (Message::TestedFiles(files), _) => self.attach(request, files, cx),
             (Message::Shared(shared::Message::Discussion(discussion::Message::Changed(result))), _) => {
-                self.on_sent(request, result, cx)
+                self.on_sent(request, result, cx);
             }
             (Message::Shared(shared::Message::Discussion(discussion::Message::Cited(found))), Some(dialogue)) => {
                 match found {

@@ -47,6 +47,7 @@ pub const PUBLISH: Action = Action::new(
 
 /// An update from the stream of a tutor's answer.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "nearly every update is an event")]
 pub enum TutorUpdate {
     /// The tutor sent an event, such as the next piece of the answer.
     Event(Event),
@@ -163,8 +164,7 @@ pub(super) fn can_restyle(conversation: &Conversation, role: Role) -> bool {
     let answer = conversation.messages.last().and_then(|message| message.tutor.as_ref());
     role == Role::Student
         && conversation.thread.asked_of() == v1::AskedOf::Tutor
-        && answer
-            .is_some_and(|answer| !answer.style.is_empty() && !(answer.citations.is_empty() && answer.model.is_empty()))
+        && answer.filter(|it| !it.style.is_empty()).is_some_and(|it| !it.citations.is_empty() || !it.model.is_empty())
 }
 
 /// Returns hints for the keys that act on the tutor's last answer.
