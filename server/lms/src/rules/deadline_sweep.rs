@@ -21,7 +21,7 @@ use crate::rules::settle::{self, batches};
 use crate::rules::{level9, schedule};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, levels, tables};
+use crate::store::{Store as _, StoreExt, StoreResult, levels, tables};
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;
@@ -130,13 +130,14 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     if !open || assignment.deleted || !assignment::is_published(&assignment) {
         return Ok(0);
     }
-    let mut batch = batches::next_students(&*tx.store, &entry.course_id, &entry.user_ids, &entry.after_user_id, BATCH)?;
+    let size = tx.store.batch_size(BATCH);
+    let mut batch = batches::next_students(&*tx.store, &entry.course_id, &entry.user_ids, &entry.after_user_id, size)?;
     let (visited, work) = if settle::is_active(&*tx.store)? {
         batches::settle_students(tx, &recalculation(entry), &batch, MAX_WORK)?
     } else {
         level9::deadline_sweep::run(tx, &course, &assignment, &batch)?
     };
-    let more = batch.len() == BATCH || visited < batch.len();
+    let more = batch.len() == size || visited < batch.len();
     batch.truncate(visited);
     if let Some(last) = batch.last().filter(|_| more) {
         schedule_batch(tx, &assignment, tx.now_ms(), entry.user_ids.clone(), last.user_id.clone());

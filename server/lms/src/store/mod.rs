@@ -107,6 +107,12 @@ pub trait Store {
     fn feature_level(&self) -> Result<u32, StoreError> {
         lookup::feature_level(self)
     }
+
+    /// Returns how many rows one batch of a grading job handles. All nodes must use `usual`. Only the term simulator
+    /// returns less, so that its six students need several batches.
+    fn batch_size(&self, usual: usize) -> usize {
+        usual
+    }
 }
 
 /// Typed reads and prefix scans, available on every [`Store`].

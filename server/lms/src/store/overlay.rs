@@ -239,6 +239,10 @@ impl Store for Overlay<'_> {
         self.feature_level.set(Some(level));
         Ok(level)
     }
+
+    fn batch_size(&self, usual: usize) -> usize {
+        self.base.batch_size(usual)
+    }
 }
 
 /// Reads a range of the base store lazily, page by page.

@@ -22,7 +22,7 @@ use crate::rules::{audit, counts, schedule};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{Order, StoreExt, levels, limits, lookup, tables, validate};
+use crate::store::{Order, Store as _, StoreExt, levels, limits, lookup, tables, validate};
 
 /// The maximum number of attempts to rescore in one Raft log entry.
 const BATCH_SIZE: usize = 200;
@@ -91,8 +91,9 @@ fn score_batch(
 ) -> Result<BatchResult> {
     let after = (!batch.after_key.is_empty()).then_some(&*batch.after_key);
     let prefix = key1(&assignment.assignment_id);
-    let mut rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, BATCH_SIZE)?;
-    let more = rows.len() == BATCH_SIZE;
+    let size = tx.store.batch_size(BATCH_SIZE);
+    let mut rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, size)?;
+    let more = rows.len() == size;
     if let Some((key, last)) = rows.last().filter(|_| more && tx.context.feature_level >= levels::SCORE_CAUSES) {
         // Finish the last student. A grade from half of their rescored attempts could rise, and then be frozen there.
         let prefix = key2(&assignment.assignment_id, &last.user_id);

@@ -14,7 +14,7 @@ use crate::rules::{schedule, usage};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::levels::CHECKER_TOTALS;
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
+use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of attempts that one job delivers an outcome to.
 const BATCH: usize = 50;
@@ -81,12 +81,13 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledOutcome) -> Result
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let (prefix, after) =
         (key2(&entry.check_id, &entry.user_id), Some(&*entry.after_key).filter(|key| !key.is_empty()));
-    let rows = tx.store.prefix(tables::CheckSharers, &prefix, after, Order::Ascending, BATCH)?;
+    let size = tx.store.batch_size(BATCH);
+    let rows = tx.store.prefix(tables::CheckSharers, &prefix, after, Order::Ascending, size)?;
     for (key, _) in &rows {
         let (user_id, attempt) = parse_attempt_key(key);
         deliver_to_attempt(tx, (&course, &assignment), &check, &user_id, attempt)?;
     }
-    if let Some((last, _)) = rows.last().filter(|_| rows.len() == BATCH) {
+    if let Some((last, _)) = rows.last().filter(|_| rows.len() == size) {
         schedule_batch(tx, ScheduledOutcome { after_key: last.clone(), ..entry.clone() });
     }
     Ok(rows.len() * WEIGHT)

@@ -14,7 +14,7 @@ use crate::rules::checks::{removal, rerun, scores, storage};
 use crate::rules::{schedule, settle};
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::Result;
-use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
+use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
 
 /// The maximum number of rows per batch.
 const BATCH: usize = 100;
@@ -44,20 +44,21 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledCheckWalk) -> Resu
         return Ok(0);
     }
     let after = Some(&*entry.after_key).filter(|key| !key.is_empty());
+    let size = tx.store.batch_size(BATCH);
     let last = if entry.walk() == CheckWalk::Rerun {
-        let rows = tx.store.records(tables::Enrollments, &key1(&entry.course_id), after, Order::Ascending, BATCH)?;
+        let rows = tx.store.records(tables::Enrollments, &key1(&entry.course_id), after, Order::Ascending, size)?;
         for (_, enrollment) in &rows {
             queue_rerun(tx, &assignment, &checker_record, enrollment)?;
         }
-        rows.into_iter().map(|(key, _)| key).nth(BATCH - 1)
+        rows.into_iter().map(|(key, _)| key).nth(size - 1)
     } else {
         let prefix = key1(&entry.assignment_id);
-        let rows = tx.store.records(tables::CheckedAttempts, &prefix, after, Order::Ascending, BATCH)?;
+        let rows = tx.store.records(tables::CheckedAttempts, &prefix, after, Order::Ascending, size)?;
         for (key, row) in &rows {
             let (user_id, attempt) = parse_attempt_key(key);
             update_attempt(tx, (&course, &assignment), entry, row, (&user_id, attempt))?;
         }
-        rows.into_iter().map(|(key, _)| key).nth(BATCH - 1)
+        rows.into_iter().map(|(key, _)| key).nth(size - 1)
     };
     match last {
         Some(after_key) => {

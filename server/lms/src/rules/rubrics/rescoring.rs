@@ -17,7 +17,7 @@ use crate::rules::{checks, schedule, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
-use crate::store::{Order, StoreExt, levels, lookup, tables};
+use crate::store::{Order, Store as _, StoreExt, levels, lookup, tables};
 
 /// The maximum number of markings per batch.
 const BATCH: usize = 200;
@@ -54,7 +54,8 @@ pub(crate) fn rescore_batch(
 ) -> Result<Rescored> {
     let after = (!job.after_key.is_empty()).then_some(&*job.after_key);
     let prefix = key1(&assignment.assignment_id);
-    let rows = tx.store.records(tables::Markings, &prefix, after, Order::Ascending, BATCH)?;
+    let size = tx.store.batch_size(BATCH);
+    let rows = tx.store.records(tables::Markings, &prefix, after, Order::Ascending, size)?;
     let username = lookup::person(&*tx.store, &job.actor_user_id)?.username;
     let reason = match &*job.reason {
         "" => trail::rubric_changed_by(&username),
@@ -68,7 +69,7 @@ pub(crate) fn rescore_batch(
     for marking in markings {
         changed += u32::from(rescore(tx, course, assignment, rubric, marking, (job, &reason))?);
     }
-    let more = rows.len() == BATCH;
+    let more = rows.len() == size;
     if let Some((last, _)) = rows.last().filter(|_| more) {
         let next = ScheduledRescore { after_key: last.clone(), ..job.clone() };
         let id = [b"rescore ", &**last].concat();

@@ -157,6 +157,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, job: ScheduledRecalculation) -> Result<us
 
 /// Runs one batch and schedules the next. Returns the number of cells and attempts that it read.
 fn run_batch(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation, size: BatchSize) -> Result<usize> {
+    let size = BatchSize { students: tx.store.batch_size(size.students), ..size };
     let key = key2(&job.course_id, &job.recalculation_id);
     if !job.recalculation_id.is_empty() {
         job.lower &= tx.store.record(tables::Recalculations, &key)?.is_some_and(|record| record.lower);
