@@ -1,0 +1,120 @@
+//! A bonus adds at most its weight. An excuse keeps full marks full, or is reported. The best letter passes. Raising a
+//! score never lowers a weighted grade.
+
+use lectern_proto::POINT;
+
+use super::moves::Total;
+use super::{Check, Event, Judge};
+use crate::book::Cell;
+use crate::class::Name;
+use crate::client;
+use crate::draw::syllabus::{BEST, FAILING, levels};
+use crate::term::Term;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(5, "a bonus adds at most its weight", bonus),
+    Check::always(2, "an excuse keeps full marks full", excuse),
+    Check::always(2, "the best letter passes, and the worst fails", pass_fail),
+    Check::always(8, "raising a score lowers no grade", raising),
+];
+
+fn bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let cell = Cell { assignment: "challenge", user: event.student(judge)? };
+    let group_id = &term.settings(cell.assignment)?.group;
+    let group = term
+        .groups()
+        .into_iter()
+        .find(|it| it.group_id == *group_id)?
+        .settings
+        .filter(|it| it.bonus && it.weight > 0)?;
+    term.policy().columns.is_empty().then_some(())?;
+    let without = term.scored(cell, 0, true)?.total(cell.user)?;
+    let percent = judge.dice.pick(&[100, 100, 150]);
+    let with = term.scored(cell, percent, true)?.total(cell.user)?;
+    for added in [with.last? - without.last?, with.current? - without.current?] {
+        judge.expect(
+            (0..=i64::from(group.weight) + 1).contains(&added),
+            &format!("{percent} %"),
+            (cell, group.weight, &without, &with),
+        );
+    }
+    Some(())
+}
+
+/// Gives a student full marks in all required work. Returns the term and that work.
+fn with_full_marks(term: &Term, user: Name) -> Option<(Term, Vec<Cell>)> {
+    let mut work = term.work_of(user);
+    let uses_retakes = term.policy().columns.iter().any(|it| it.formula.contains("retakes"));
+    work.retain(|it| {
+        !(term.is_in_group(it.assignment, "extra") || uses_retakes && term.is_in_group(it.assignment, "retakes"))
+    });
+    Some((work.iter().try_fold(term.clone(), |term, cell| term.scored(*cell, 100, true))?, work))
+}
+
+fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let user = event.student(judge)?;
+    let (term, work) = with_full_marks(&event.after, user)?;
+    let full = term.total(user)?;
+    let kind = term.policy().columns.first().map_or("no columns".into(), |it| it.name.clone());
+    for Cell { assignment, .. } in work {
+        let mut settings =
+            client::extension(&term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
+        settings.excused = true;
+        let total = term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))?.row(user)?.total?;
+        let excused = Total::of(Some(&total));
+        let is_reported = excused.has_problem || total.unmet_excuses.iter().any(|it| it == assignment);
+        let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
+        let keeps_letter =
+            !BEST.contains(&&*full.letters[1]) || full.letters[1] == excused.letters[1] || excused.last.is_none();
+        judge.expect(is_reported || (keeps_percent && keeps_letter), &kind, (assignment, user, &full, &excused));
+    }
+    Some(())
+}
+
+fn pass_fail(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let user = event.student(judge)?;
+    let calculated =
+        event.after.with(command!(SetFinalGrade { user, reason: "calculated" })).unwrap_or_else(|| event.after.clone());
+    let (full, _) = with_full_marks(&calculated, user)?;
+    let failed_exam = full.scored(Cell { assignment: "final", user }, 39, true);
+    for term in [calculated, full].into_iter().chain(failed_exam) {
+        let letters = term.total(user)?.letters;
+        let levels = levels(&[("P", 70), ("NP", 0)]);
+        let results = term.with(command!(SetFinalGrade { user, levels, reason: "pass/fail" }))?.total(user)?.letters;
+        for (letter, result) in letters.iter().zip(&results) {
+            judge.expect(
+                !BEST.contains(&&**letter) || result == "P",
+                &format!("{letter} fails"),
+                (user, &letters, &results),
+            );
+            judge.expect(
+                !FAILING.contains(&&**letter) || result != "P",
+                &format!("{letter} passes"),
+                (user, &letters, &results),
+            );
+        }
+    }
+    Some(())
+}
+
+/// All recipes reward higher scores, so this holds for them too.
+fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let cell = event.graded(judge)?;
+    let Cell { assignment, user } = cell;
+    let grade = event.after.grade(cell)?;
+    let score = grade.entered + judge.dice.pick(&[1, 10, 40]) * POINT;
+    let raised = event.after.with(command!(SetGrade {
+        assignment,
+        user,
+        score,
+        attempt: grade.attempt,
+        waive_late: grade.waived,
+        only_this_student: true
+    }))?;
+    let old = event.after.total(user)?;
+    let new = raised.total(user).filter(|it| !it.has_problem)?;
+    let kind = if raised.grade(cell)?.score < grade.score { "the score falls" } else { "the total falls" };
+    judge.expect(new.current >= old.current && new.last >= old.last, kind, (cell, grade, score, old, new));
+    Some(())
+}

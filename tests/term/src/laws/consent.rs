@@ -1,0 +1,153 @@
+//! A posted score falls only with consent, by a lower score meant for that student, or by their own or their team's
+//! new attempt.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{RerunAction, change_grades_request::What, grade_rule::How};
+
+use super::{Check, Event, Judge};
+use crate::book::{Cell, Difference, Grade, Origin};
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(100, "a posted score falls only on purpose", falls_on_purpose),
+    Check::always(25, "a higher score lowers nobody", raising_lowers_nobody),
+];
+
+fn falls(old: Option<Grade>, new: Option<Grade>) -> bool {
+    let Some(old) = old.filter(|it| it.posted) else { return false };
+    new.map_or(old.origin != Origin::Missing, |new| new.compare_share(old).is_lt())
+}
+
+fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    for change in event.before.differences(&event.after) {
+        // If jobs were running, the step is only to blame for a score below both the old one and the jobs' result.
+        if !falls(change.old, change.new) || !falls(event.unsettled.grade(change.cell), change.new) {
+            continue;
+        }
+        let old = change.old?;
+        let keeps_points = change.new.is_some_and(|new| new.score >= old.score || new.possible == 0);
+        let is_allowed = has_consent(event, judge, change)
+            || is_new_attempt(event, change)
+            || is_meant(event, change) == Some(true)
+            || judge.except(
+                keeps_points,
+                "a score keeps its points when the assignment's points change, until it is scaled",
+            );
+        judge.expect(is_allowed, &format!("{}, {}", event.step.name(), change.kind()), change);
+    }
+    Some(())
+}
+
+fn has_consent(event: &Event<'_>, judge: &mut Judge<'_>, change: Difference) -> bool {
+    let step = event.step;
+    let is_named = step.assignment().is_none_or(|it| it == change.cell.assignment);
+    match &step.body {
+        Body::RerunChecks(it) => judge.except(
+            is_named && matches!(it.action(), RerunAction::Apply | RerunAction::Undo),
+            "applying or undoing a rerun of the tests is consent, because the rerun shows who falls",
+        ),
+        Body::ChangeGrades(it) if matches!(it.what, Some(What::Undo(_))) => {
+            judge.except(true, "undoing a bulk change is consent to the earlier scores")
+        }
+        Body::ChooseAttempt(_) => judge.except(
+            is_named && step.students().iter().any(|user| event.after.teammates(user).contains(change.cell.user)),
+            "choosing an attempt is consent to its score",
+        ),
+        // Consent to a change of other work doesn't cover a fall that was declined earlier.
+        _ => step.consents() && (is_named || !event.unsettled.grade(change.cell).is_some_and(|it| it.frozen)),
+    }
+}
+
+fn is_new_attempt(event: &Event<'_>, change: Difference) -> bool {
+    // The tests of a new attempt finish later, or when a stopped checker resumes.
+    let delivers = matches!(event.step.body, Body::ReportCheck(_)) || event.step.fields["stopped"] == false;
+    let is_result = delivers && change.new.map(|it| it.attempt) > change.old.map(|it| it.attempt);
+    is_result || event.after.attempts(change.cell).len() > event.unsettled.attempts(change.cell).len()
+}
+
+/// Returns true if a person gave this student, or their team, a lower score.
+fn is_meant(event: &Event<'_>, change: Difference) -> Option<bool> {
+    let step = event.step;
+    let old = change.old?;
+    let is_named = step.students().contains(&change.cell.user);
+    let is_this_work = step.assignment() == Some(change.cell.assignment);
+    Some(match &step.body {
+        Body::MarkAttendance(_) => is_this_work && is_named,
+        Body::ChangeGrades(it) => match it.what.as_ref().filter(|_| is_this_work)? {
+            What::Rule(rule) => match rule.how? {
+                How::ScaleFrom(possible) => {
+                    change.new?.compare_share(Grade { possible, ..old }).is_ge()
+                        || change.new?.entered - change.new?.score <= old.entered - old.score
+                }
+                How::Add(..0) | How::Highest(_) | How::Mean(_) => is_named || rule.users.is_empty(),
+                _ => false,
+            },
+            _ => is_named,
+        },
+        Body::SetGrade(_) | Body::GiveFeedback(_) | Body::SetMarks(_) | Body::DecideRegrade(_) => {
+            let target = event.cell().filter(|it| it.assignment == change.cell.assignment)?;
+            let new = change.new?;
+            let is_shared = !old.own
+                && step.fields["only_this_student"] != true
+                && event.after.coauthors(target, new.attempt).contains(&change.cell.user);
+            let ends_waiver = old.waived
+                && !new.waived
+                && (matches!(step.body, Body::SetGrade(_)) || step.fields["overall"].is_object());
+            let is_lower = match &step.body {
+                Body::DecideRegrade(_) => event.after.grade(target)?.entered < event.before.grade(target)?.entered,
+                Body::GiveFeedback(it) if it.students[0].score.is_none() => false,
+                _ => new.entered < old.entered || new.attempt != old.attempt || ends_waiver,
+            };
+            (target == change.cell || is_shared) && is_lower
+        }
+        _ => false,
+    })
+}
+
+/// Raises one posted score by each route. Frozen grades and teammates are the likely victims.
+fn raising_lowers_nobody(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let cell = event.graded(judge)?;
+    let Cell { assignment, user } = cell;
+    let grade = term.grade(cell).filter(|it| it.posted)?;
+    let score = grade.entered + POINT;
+    let (route, raised) = match judge.dice.below(4) {
+        0 => (
+            "typed",
+            term.with(command!(SetGrade {
+                assignment,
+                user,
+                score,
+                attempt: grade.attempt,
+                waive_late: grade.waived,
+                only_this_student: true
+            }))?,
+        ),
+        1 => (
+            "curve",
+            term.with(command!(ChangeGrades {
+                assignment,
+                what: What::Rule(message!(GradeRule { how: How::Add(POINT) }))
+            }))?,
+        ),
+        route => {
+            let asked = term.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
+            let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
+            let entered_score = (route == 2).then_some(score);
+            let score = (route == 3).then_some(grade.score + POINT);
+            (
+                "regrade",
+                asked.with(command!(DecideRegrade { number, grant: true, body: "Yes.", score, entered_score }))?,
+            )
+        }
+    };
+    for change in term.differences(&raised) {
+        let whose = if change.cell == cell { "own" } else { "other" };
+        judge.expect(
+            !falls(change.old, change.new),
+            &format!("{route}, {whose} {}", change.kind()),
+            (cell, grade, change),
+        );
+    }
+    Some(())
+}

@@ -1,0 +1,284 @@
+//! With equal submission times and consent, the same facts give the same grades and balances, whichever command, order
+//! or teammate brought them.
+
+use lectern_grading::points;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, Presence, SubmissionType, change_grades_request::What};
+
+use super::{Check, Event, Judge};
+use crate::book::{Cell, Origin};
+use crate::class::{DAY_MS, INSTRUCTOR, TEAM_SET};
+use crate::client;
+use crate::story::Step;
+use crate::term::Term;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(60, "recalculating finds nothing to do", recalculating),
+    Check::effect(80, "a score by another command or teammate", scoring),
+    Check::effect(40, "a submission by the staff or a teammate", submitting),
+    Check::effect(100, "dates, sections and teams by another command", arranging),
+    Check::effect(60, "consent now or later", consenting),
+    Check::effect(100, "two steps in the other order", reordering),
+    Check::always(6, "a typed 0 equals a 0 for missing work", typed_zero),
+    Check::effect(100, "each attempt of a quiz pays for its own lateness", averaged_quiz),
+];
+
+/// Stored scores follow from the facts, so deriving them again must give the same scores.
+fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let stale = |term: &Term| {
+        let fresh = term.with(command!(RecalculateGrades {}))?;
+        let is_changed = !term.tables.differences(&fresh.tables, lectern_lms::Table::GradebookRows).is_empty();
+        is_changed.then_some(fresh)
+    };
+    event.answer.as_ref().ok()?;
+    // Only the step that left a score behind is to blame.
+    let Some(fresh) = stale(&event.after).filter(|_| stale(&event.before).is_none()) else {
+        judge.expect(true, "", ());
+        return None;
+    };
+    let kind = if event.was_busy { "overtaken jobs" } else { event.step.name() };
+    judge.same_scores(kind, &event.after, &fresh);
+    let unmarked = event
+        .after
+        .differences(&fresh)
+        .into_iter()
+        .find(|it| it.old.zip(it.new).is_some_and(|(old, new)| new.frozen && !old.frozen));
+    judge.expect(unmarked.is_none(), &format!("{kind}, not marked as frozen"), unmarked);
+    Some(())
+}
+
+fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Event { before, after, step, .. } = event;
+    let Body::SetGrade(request) = &step.body else { return None };
+    let cell = event.cell()?;
+    let Cell { assignment, user } = cell;
+    let old = before.grade(cell);
+    let new = after.grade(cell)?;
+    let attempt = new.attempt;
+    let score = request.score;
+    let team = after.coauthors(cell, attempt);
+    let is_plain =
+        |user| before.grade(Cell { assignment, user }).is_none_or(|it| !it.own && !it.waived && it.entered != score);
+    (!request.only_this_student && !request.waive_late && team.iter().copied().all(is_plain)).then_some(())?;
+    let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
+
+    (attempt > 0 || team.len() == 1).then_some(())?;
+    let students: Vec<_> = team.iter().map(|&user| message!(StudentFeedback { user, attempt, score })).collect();
+    compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students })));
+    if let Some(&user) = team.iter().find(|it| {
+        **it != user && client::counted(before, Cell { assignment, user: it }) == client::counted(before, cell)
+    }) {
+        compare("teammate", before.after(step.who, command!(SetGrade { assignment, user, attempt, score })));
+    }
+    (attempt == client::counted(before, cell) && old.is_none_or(|it| it.attempt == attempt)).then_some(())?;
+    if team.iter().all(|it| *it == user) {
+        let csv = format!(
+            "student,score,late deduction (read only)\n{},{},\n",
+            client::alias(before, cell),
+            points::format(score)
+        );
+        compare("import", before.with(command!(ChangeGrades { assignment, what: What::Csv(csv.into()) })));
+        if score > 0 && old.is_none() {
+            compare(
+                "attendance",
+                before.with(command!(MarkAttendance {
+                    assignment,
+                    users: [user.to_owned()],
+                    presence: Presence::Present,
+                    score
+                })),
+            );
+        }
+    }
+    team.iter()
+        .all(|user| before.grade(Cell { assignment, user }).map(|it| it.entered) == old.map(|it| it.entered))
+        .then_some(())?;
+    let asked = before.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
+    let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
+    compare("regrade", asked.with(command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score })))
+}
+
+fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Event { before, after, step, .. } = event;
+    let text = step.fields["text"].as_str().filter(|_| matches!(step.body, Body::Submit(_)))?;
+    let cell = event.cell().filter(|it| after.attempts(*it).len() > before.attempts(*it).len())?;
+    let Cell { assignment, user } = cell;
+    let graded = |term: &Term| {
+        term.with(command!(SetGrade { assignment, user, score: term.settings(assignment)?.points_possible }))
+    };
+    let teammate = after.coauthors(cell, after.attempts(cell).pop()?.attempt).into_iter().find(|it| *it != user);
+    if let Some(other) = teammate.and_then(|it| before.after(it, step.body.clone())) {
+        judge.same_scores("teammate", &graded(after)?, &graded(&other)?);
+    }
+    let delay_ms = judge.dice.pick(&[0, 2 * DAY_MS]);
+    let other = before.later(delay_ms).with(command!(SubmitForStudent {
+        assignment,
+        user,
+        text,
+        submitted_at_ms: before.now_ms,
+        reason: "by mail"
+    }))?;
+    judge.same_scores(
+        if delay_ms == 0 { "staff" } else { "staff, later" },
+        &graded(&after.later(delay_ms))?,
+        &graded(&other)?,
+    );
+    Some(())
+}
+
+fn arranging(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Event { before, after, step, .. } = event;
+    let lower = step.consents();
+    let user = step.students().pop().unwrap_or_default();
+    let other = match &step.body {
+        Body::PostponeDates(_) | Body::DecideTimeRequest(_) => {
+            let assignment = step.assignment()?;
+            let section = step.fields["section"].as_str().unwrap_or_default();
+            command!(SetOverride {
+                assignment,
+                user,
+                section,
+                settings: client::extension(after, assignment, user, section)?.settings
+            })
+        }
+        Body::ImportRoster(_) => {
+            let enrollment = read!(after, INSTRUCTOR, get_student { user })?.enrollment?;
+            command!(UpdateEnrollment {
+                user,
+                state: enrollment.state,
+                section: enrollment.section,
+                more_sections: enrollment.more_sections,
+                lower
+            })
+        }
+        Body::ImportTeams(_) | Body::JoinTeam(_) => {
+            let teams = read!(after, INSTRUCTOR, list_teams { team_set: TEAM_SET })?.teams;
+            let team = teams.into_iter().find(|it| it.members.iter().any(|member| member.username == user))?;
+            let members: Vec<_> = team.members.into_iter().map(|it| it.username).collect();
+            command!(SetTeam { team_set: TEAM_SET, team: team.name, members, lower })
+        }
+        Body::DeleteTeam(it) => command!(SetTeam { team_set: TEAM_SET, team: &it.team }),
+        _ => return None,
+    };
+    judge.same_scores(step.name(), after, &before.with(other)?);
+    Some(())
+}
+
+/// Declining and then recalculating with consent equals consenting at once.
+fn consenting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let step = event.step;
+    event.before.differences(&event.after).first()?;
+    let other = event.before.after(step.who, step.with_field("lower", !step.consents())?)?;
+    other.differences(&event.after).first()?;
+    judge.same_scores(step.name(), &event.after.thawed()?, &other.thawed()?);
+    Some(())
+}
+
+/// Returns what a step states, if it states a fact outright. Two steps commute if they state different facts.
+///
+/// Other steps are relative to what they find: a curve to the scores, a postponement to the dates, a grade to the
+/// attempt that the grader saw.
+fn fact(step: &Step) -> Option<(&'static str, Option<&'static str>)> {
+    let kind = match &step.body {
+        Body::SetGrade(_)
+        | Body::GiveFeedback(_)
+        | Body::SetMarks(_)
+        | Body::Submit(_)
+        | Body::SubmitForStudent(_)
+        | Body::FinishQuizAttempt(_) => "work",
+        Body::UpdateAssignment(_) | Body::SetRubric(_) | Body::SetQuiz(_) | Body::SetOverride(_) => "settings",
+        Body::UpdateGradingPolicy(_)
+        | Body::UpdateAssignmentGroup(_)
+        | Body::GiveUnits(_)
+        | Body::RegradeItem(_)
+        | Body::ReportCheck(_) => step.name(),
+        _ => return None,
+    };
+    Some((kind, step.assignment()))
+}
+
+fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let (start, first) = &**event.recent.last()?;
+    let second = event.step;
+    (fact(first)? != fact(second)?).then_some(())?;
+    start.differences(&event.after).first()?;
+    // Both orders are played at one instant, so that the submission times are equal.
+    let one = start.after_step(first)?.after_step(second)?.thawed()?;
+    let other = start.after_step(second)?.after_step(first)?.thawed()?;
+    for cell in [first, second]
+        .into_iter()
+        .filter_map(|step| Some(Cell { assignment: step.assignment()?, user: step.students().pop()? }))
+    {
+        let receipts = |term: &Term| {
+            term.attempts(cell)
+                .into_iter()
+                .map(|it| {
+                    (
+                        it.member_user_ids,
+                        it.late,
+                        it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms).filter(|_| it.late),
+                    )
+                })
+                .collect::<Vec<_>>()
+        };
+        let seen = |term: &Term| {
+            term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::Rubric)).map(|it| it.attempt)
+        };
+        if judge.except(
+            receipts(&one) != receipts(&other),
+            "a receipt keeps the team, the due date and the acceptance of its time",
+        ) || judge.except(seen(&one) != seen(&other), "a grader scores the attempt that counted at the time")
+        {
+            return None;
+        }
+    }
+    let mut names = [first.name(), second.name()];
+    names.sort_unstable();
+    judge.same_scores(&names.join(" and "), &one, &other);
+    Some(())
+}
+
+fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let user = event.student(judge).filter(|_| !term.policy().columns.is_empty())?;
+    let is_missing = |cell: &Cell| {
+        term.attempts(*cell).is_empty()
+            && term.grade(*cell).is_none_or(|it| it.score == 0)
+            && term.settings(cell.assignment).is_some_and(|it| it.retake.is_none())
+    };
+    let assignment = judge.dice.name(term.work_of(user).into_iter().filter(is_missing).map(|it| it.assignment))?;
+    let body = if term.takes(assignment, SubmissionType::Text) {
+        command!(SetGrade { assignment, user })
+    } else {
+        command!(MarkAttendance { assignment, users: [user.to_owned()], presence: Presence::Absent })
+    };
+    judge.equal(
+        crate::json::name(&body),
+        (assignment, user),
+        &term.row(user)?.calculated,
+        &term.with(body)?.row(user)?.calculated,
+    );
+    Some(())
+}
+
+/// Points that were earned on time stay in an average, however late another attempt is.
+fn averaged_quiz(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let cell = event.cell().filter(|_| matches!(event.step.body, Body::FinishQuizAttempt(_)))?;
+    let Cell { assignment, user } = cell;
+    let mut settings = read!(event.after, INSTRUCTOR, get_quiz { assignment })?.quiz?.settings?;
+    settings.set_keep(v1::KeepScore::Average);
+    let term = event.after.with(command!(SetQuiz { assignment, settings, lower: true }))?;
+    let term = term.with(client::edit(&term, assignment, true, |it| {
+        it.due_at_ms = Some(term.now_ms + DAY_MS);
+        it.lock_at_ms = Some(term.now_ms + 20 * DAY_MS);
+    })?)?;
+    let attempts = term.attempts(cell);
+    let first = term.grade(cell).filter(|it| it.origin == Origin::Automatic && matches!(&attempts[..], [_]))?;
+    let late = term
+        .later(10 * DAY_MS)
+        .after(user, command!(StartQuizAttempt { assignment }))?
+        .after(user, command!(FinishQuizAttempt { assignment }))?;
+    let mean = late.grade(cell).filter(|_| term.settings(assignment).is_some_and(|it| !it.points_for_submitting))?;
+    judge.expect(2 * mean.score + 1 >= first.score, "average", (cell, first, mean));
+    Some(())
+}

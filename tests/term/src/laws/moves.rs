@@ -1,0 +1,102 @@
+//! Things that several laws do to a copy of the term.
+
+use lectern_proto::v1::{self, SubmissionType};
+
+use crate::book::Cell;
+use crate::class::{HOUR_MS, INSTRUCTOR, Name};
+use crate::story::Step;
+use crate::term::{Term, username};
+
+/// A student's course grade.
+#[derive(Debug, PartialEq)]
+pub(super) struct Total {
+    pub current: Option<i64>,
+    pub last: Option<i64>,
+    pub letters: [String; 2],
+    pub has_problem: bool,
+}
+
+impl Total {
+    pub fn of(total: Option<&v1::CourseTotal>) -> Self {
+        let total = total.cloned().unwrap_or_default();
+        Self {
+            current: total.current,
+            last: total.r#final,
+            letters: [total.current_level, total.final_level],
+            has_problem: !total.problem.is_empty(),
+        }
+    }
+}
+
+/// Returns each student's name, course grade and remaining allowances.
+pub(super) fn standings(term: &Term) -> Vec<(String, Total, Vec<u32>)> {
+    let balances = read!(term, INSTRUCTOR, list_allowances {}).unwrap_or_default().students;
+    let gradebook = term.gradebook();
+    let standing = |(row, balances): (&v1::GradebookRow, v1::StudentAllowances)| {
+        let left = balances.allowances.iter().map(|it| it.left).collect();
+        (username(row.student.as_ref()).to_owned(), Total::of(row.total.as_ref()), left)
+    };
+    gradebook.rows.iter().zip(balances).map(standing).collect()
+}
+
+impl Term {
+    /// Plays a step on a copy.
+    pub(super) fn after_step(&self, step: &Step) -> Option<Self> {
+        let mut copy = self.clone();
+        copy.now_ms += i64::from(step.wait_hours) * HOUR_MS;
+        copy.after(step.who, step.body.clone())
+    }
+
+    /// Applies the current rules to frozen grades too.
+    pub(super) fn thawed(&self) -> Option<Self> {
+        self.with(command!(RecalculateGrades { lower: true }))
+    }
+
+    pub(super) fn total(&self, user: Name) -> Option<Total> {
+        Some(Total::of(self.row(user)?.total.as_ref()))
+    }
+
+    /// Submits now, unless the student has submitted or the work is done on paper.
+    pub(super) fn submitted(&self, cell: Cell) -> Option<Self> {
+        let Cell { assignment, user } = cell;
+        let after = if !self.attempts(cell).is_empty() {
+            self.clone()
+        } else if self.takes(assignment, SubmissionType::Quiz) {
+            self.later(1)
+                .after(user, command!(StartQuizAttempt { assignment }))?
+                .after(user, command!(FinishQuizAttempt { assignment }))?
+        } else if self.takes(assignment, SubmissionType::Text) {
+            self.later(1).after(user, command!(Submit { assignment, text: "work" }))?
+        } else {
+            return Some(self.clone());
+        };
+        (!after.attempts(cell).is_empty()).then_some(after)
+    }
+
+    /// Gives one student a share of the points, and posts the score.
+    pub(super) fn scored(&self, cell: Cell, percent: u32, waive_late: bool) -> Option<Self> {
+        let Cell { assignment, user } = cell;
+        let score = self.settings(assignment)?.points_possible * i64::from(percent) / 100;
+        let after = self.with(command!(SetGrade { assignment, user, score, waive_late, only_this_student: true }))?;
+        if after.grade(cell)?.posted {
+            return Some(after);
+        }
+        after.with(command!(PostGrades { assignment })).filter(|it| !it.is_anonymous(assignment))
+    }
+
+    /// Returns the assignments that count for a student.
+    pub(super) fn work_of(&self, user: Name) -> Vec<Cell> {
+        let grades = read!(self, user, list_my_grades {}).unwrap_or_default().grades;
+        grades.iter().filter(|it| !it.excused).filter_map(|it| crate::client::cell(&it.assignment_slug, user)).collect()
+    }
+
+    pub(super) fn is_in_group(&self, assignment: Name, group: &str) -> bool {
+        self.groups()
+            .iter()
+            .any(|it| it.slug == group && self.settings(assignment).is_some_and(|own| own.group == it.group_id))
+    }
+
+    pub(super) fn shows(&self, user: Name, assignment: Name) -> bool {
+        read!(self, user, get_assignment { assignment }).is_some()
+    }
+}

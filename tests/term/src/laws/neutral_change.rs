@@ -1,0 +1,119 @@
+//! Creating, publishing or reordering other things rebinds no formula, and closes no page.
+
+use std::collections::BTreeMap;
+
+use lectern_proto::v1::SubmissionType;
+
+use super::moves::Total;
+use super::{Check, Event, Judge};
+use crate::book::Cell;
+use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA};
+use crate::client;
+use crate::pages::Page;
+use crate::term::Term;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(5, "something unrelated changes no grade", unrelated),
+    Check::always(8, "publishing ungraded work changes no sum", publishing),
+    Check::always(1, "no page closes", pages),
+];
+
+/// The recipes' columns that only add up points. Ungraded work adds nothing to them, published or not.
+const SUMS: [&str; 7] = ["weighted", "passed", "improved", "top", "earned", "finished", "punctual"];
+
+/// Makes a change that no formula is about. New things take names that the formulas already use for something else.
+fn change(term: &Term, judge: &mut Judge<'_>) -> Option<(&'static str, Term)> {
+    let slug = judge.dice.pick(&[
+        "homework",
+        "retakes",
+        "exams",
+        "final",
+        "total",
+        "points",
+        "weighted",
+        "passed",
+        "hw-aaa",
+        "redo-trees",
+    ]);
+    let (kind, body) = match judge.dice.below(6) {
+        0 => (
+            "group",
+            command!(CreateAssignmentGroup { slug, settings: message!(AssignmentGroupSettings { name: "New" }) }),
+        ),
+        1 => {
+            let mut policy = term.policy();
+            policy.columns.reverse();
+            policy.columns.insert(0, message!(CalculatedColumn { name: "unrelated", formula: "1" }));
+            ("columns", command!(UpdateGradingPolicy { policy }))
+        }
+        kind => {
+            let submission_types = [SubmissionType::Text as i32];
+            let settings = message!(AssignmentSettings {
+                title: "New",
+                submission_types,
+                published: kind > 2,
+                post_manually: true,
+                anonymous_grading: kind > 3
+            });
+            ("assignment", command!(CreateAssignment { slug, settings }))
+        }
+    };
+    Some((kind, term.with(body)?))
+}
+
+fn sums(term: &Term, user: Name) -> Option<BTreeMap<String, Option<i64>>> {
+    let mut gradebook = read!(term, INSTRUCTOR, get_student { user })?.gradebook?;
+    let values = gradebook.rows.pop()?.calculated.into_iter().map(|it| it.value);
+    Some(gradebook.calculated_columns.into_iter().zip(values).filter(|(name, _)| SUMS.contains(&&**name)).collect())
+}
+
+fn unrelated(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let (kind, changed) = change(&event.after, judge)?;
+    judge.same_scores(kind, &event.after, &changed);
+    // Saving the policy for another reason must not bind its formulas anew.
+    judge.same_scores(
+        &format!("{kind} and saving"),
+        &event.after,
+        &changed.with(command!(UpdateGradingPolicy { policy: changed.policy() }))?,
+    );
+    Some(())
+}
+
+fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let is_untouched = |assignment: &Name| term.book().grades.keys().all(|it| it.assignment != *assignment);
+    let assignment = judge.dice.name(term.assignments(|it| it.sections.is_empty()).into_iter().filter(is_untouched))?;
+    let user = event.student(judge)?;
+    // A score beside the published work shows if the formula pairs or weights it differently.
+    let group = &term.settings(assignment)?.group;
+    let sibling = judge
+        .dice
+        .name(term.assignments(|it| it.published && it.group == *group).into_iter().filter(|it| *it != assignment));
+    let term = &sibling
+        .and_then(|assignment| term.scored(Cell { assignment, user }, 90, true))
+        .unwrap_or_else(|| term.clone());
+    let old = sums(term, user).filter(|it| !it.is_empty() && term.book().assignments[assignment].overrides == 0)?;
+    let toggled = term.with(client::edit(term, assignment, false, |it| {
+        it.published = !it.published;
+        it.due_at_ms = None;
+    })?)?;
+    let kind = old.keys().next()?;
+    let new = sums(&toggled, user)?;
+    let is_lost = old.values().chain(new.values()).any(Option::is_none);
+    judge.equal(&format!("{kind}{}", if is_lost { ", no value" } else { "" }), (assignment, user), &old, &new);
+    let has_problem = |term: &Term| term.total(user).is_some_and(|it: Total| it.has_problem);
+    let is_broken = toggled.settings(assignment)?.published && has_problem(&toggled) && !has_problem(term);
+    judge.expect(!is_broken, "no longer calculated", (assignment, user));
+    Some(())
+}
+
+fn pages(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let (_, changed) = change(term, judge)?;
+    let user = event.student(judge)?;
+    let who = judge.dice.pick(&[INSTRUCTOR, TA, TA, LIMITED_TA, user]);
+    for page in Page::all(term, event.assignment(judge)?, user) {
+        judge.expect(page.read(&changed, who).is_some() || page.read(term, who).is_none(), page.name(), who);
+    }
+    Some(())
+}

@@ -1,0 +1,206 @@
+//! Nothing automatic replaces a score that a person gave, by any route. Feedback alone changes neither a score nor its
+//! origin.
+
+use std::collections::BTreeMap;
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, SubmissionType, change_grades_request::What};
+
+use super::{Check, Event, Judge};
+use crate::book::{Cell, Difference, Origin};
+use crate::class::{DAY_MS, INSTRUCTOR, RUNNER};
+use crate::client;
+use crate::term::Term;
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(100, "a person's score stays", stays),
+    Check::effect(50, "a new score survives what happens automatically", survives),
+    Check::always(20, "feedback alone changes nothing", feedback),
+];
+
+/// The scores that people gave, each with its route. This is remembered from the story, because the server's own record
+/// of an origin is what the law tests.
+#[derive(Clone, Default)]
+pub(crate) struct Given(BTreeMap<Cell, &'static str>);
+
+impl Given {
+    pub fn update(&mut self, event: &Event<'_>) {
+        let Some(route) = route(event) else { return };
+        for change in event
+            .unsettled
+            .differences(&event.applied)
+            .into_iter()
+            .filter(|it| is_rescored(it) && is_addressed(event, it.cell))
+        {
+            // Scoring a quiz's essay hands the grade back to the quiz, and an undo may restore an automatic score.
+            let is_automatic = route == "undo"
+                || (route == "rubric" && event.after.takes(change.cell.assignment, SubmissionType::Quiz));
+            if change.new.is_none() || is_automatic {
+                self.0.remove(&change.cell);
+            } else {
+                self.0.insert(change.cell, route);
+            }
+        }
+    }
+
+    /// Forgets scores that are gone, so that one fault or exception isn't reported again at every later step.
+    pub fn forget_replaced(&mut self, event: &Event<'_>) {
+        if !self.0.is_empty() {
+            for change in event.before.differences(&event.after).iter().filter(|it| is_rescored(it)) {
+                self.0.remove(&change.cell);
+            }
+        }
+    }
+}
+
+fn is_rescored(change: &Difference) -> bool {
+    let [old, new] = [change.old, change.new].map(|grade| grade.map(|it| (it.entered, it.attempt, it.origin)));
+    old != new
+}
+
+fn is_addressed(event: &Event<'_>, cell: Cell) -> bool {
+    event.step.assignment().or_else(|| Some(event.cell()?.assignment)).is_none_or(|it| it == cell.assignment)
+}
+
+/// Returns the route by which the step gives a person's score, if it does.
+fn route(event: &Event<'_>) -> Option<&'static str> {
+    Some(match &event.step.body {
+        Body::SetGrade(_) => "typed",
+        Body::GiveFeedback(it) if it.students.iter().any(|student| student.score.is_some()) => "upload",
+        Body::SetMarks(_) => "rubric",
+        Body::DecideRegrade(_) => "regrade",
+        Body::MarkAttendance(_) => "attendance",
+        Body::ChangeGrades(it) => match it.what.as_ref()? {
+            What::Csv(_) => "import",
+            What::Rule(_) => "curve",
+            What::Undo(_) => "undo",
+        },
+        _ => return None,
+    })
+}
+
+fn stays(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    event.answer.as_ref().ok()?;
+    for change in event.before.differences(&event.after) {
+        if let Some(given) =
+            event.given.0.get(&change.cell).filter(|_| route(event).is_none() || !is_addressed(event, change.cell))
+        {
+            is_kept(judge, [&event.before, &event.after], change.cell, given, event.step.name());
+        }
+    }
+    Some(())
+}
+
+fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, cause: &str) -> Option<()> {
+    let old = terms[0].grade(cell)?;
+    let new = terms[1].grade(cell);
+    let by_people = |term: &Term| {
+        let marking = read!(
+            term,
+            INSTRUCTOR,
+            get_marking { assignment: cell.assignment, user: client::alias(term, cell), attempt: old.attempt }
+        )?
+        .marking?;
+        let marks: Vec<_> =
+            marking.marks.into_iter().filter(|it| it.grader.is_some()).map(|it| (it.criterion, it.points)).collect();
+        Some((marks, marking.adjustment))
+    };
+    let is_same_rubric = old.origin == Origin::Rubric && new.is_some_and(|new| new.attempt == old.attempt);
+    let holds = new.is_some_and(|new| new.entered == old.entered)
+        || judge.except(
+            is_same_rubric && (cause == "set_rubric" || by_people(terms[0]) == by_people(terms[1])),
+            "a rubric's total follows an edited rubric, and the criteria that only the tests scored",
+        )
+        || judge.except(
+            route == "curve" && old.origin == Origin::Missing,
+            "a score that a rule gave for missing work ends when the work is no longer missing",
+        )
+        || judge.except(
+            cause == "check_in" && route == "attendance" && old.score == 0,
+            "a student who was marked absent can attend a later meeting",
+        );
+    judge.expect(holds, &format!("{route} {:?}, then {cause}", old.origin), (cell, old, new));
+    Some(())
+}
+
+/// Follows a person's score with everything that could replace it.
+fn survives(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let mut given = Given::default();
+    given.update(event);
+    let user = judge.dice.name(given.0.keys().map(|it| it.user))?;
+    let (cell, route) = given.0.into_iter().find(|(cell, _)| cell.user == user)?;
+    let assignment = cell.assignment;
+    let mut term = event.after.later(DAY_MS);
+    let tests = ["open", "secret"].map(|name| message!(TestResult { name, score: POINT, max_score: 10 * POINT }));
+    let report = message!(CheckReport { score: 2 * POINT, max_score: 20 * POINT, tests });
+    let mut causes = vec![
+        (user, command!(Submit { assignment, text: "once more" })),
+        (user, command!(StartQuizAttempt { assignment })),
+        (user, command!(FinishQuizAttempt { assignment })),
+        (INSTRUCTOR, client::edit(&term, assignment, true, |it| it.points_for_submitting = !it.points_for_submitting)?),
+        (INSTRUCTOR, command!(OpenRoomCode { assignment })),
+        (user, command!(CheckIn { code: assignment })),
+        (INSTRUCTOR, command!(CloseRoomCode { assignment, mark_absent: true })),
+        (INSTRUCTOR, command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: 30 * 86_400_u32 })),
+    ];
+    if term.book().assignments[assignment].checker {
+        causes.push((RUNNER, Body::LeaseChecks(message!(LeaseChecksRequest { process: "runner", most: 16_u32 }))));
+        causes.extend(vec![(RUNNER, Body::ReportCheck(message!(ReportCheckRequest { report }))); 4]);
+    }
+    for (who, body) in causes {
+        let cause = crate::json::name(&body);
+        if let Some(next) = term.after(who, body) {
+            is_kept(judge, [&term, &next], cell, route, cause);
+            (term.grade(cell)?.entered == next.grade(cell)?.entered).then_some(())?;
+            term = next;
+        }
+    }
+    Some(())
+}
+
+fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let cell = event.graded(judge)?;
+    let Cell { assignment, user } = cell;
+    let grade = term.grade(cell)?;
+    let attempt = grade.attempt;
+    let feedback = "Nicely argued.";
+    let body = match judge.dice.below(4) {
+        0 => command!(SetGrade {
+            assignment,
+            user,
+            attempt,
+            feedback,
+            score: grade.entered,
+            waive_late: grade.waived,
+            only_this_student: grade.own
+        }),
+        1 | 2
+            if matches!(grade.origin, Origin::Rubric | Origin::Automatic)
+                || term.book().assignments[assignment].rubric =>
+        {
+            let v1::Marking { adjustment, waive_late, .. } =
+                read!(term, INSTRUCTOR, get_marking { assignment, user: client::alias(term, cell), attempt })?
+                    .marking?;
+            command!(SetMarks {
+                assignment,
+                user,
+                attempt,
+                overall: message!(OverallChange { adjustment, waive_late, feedback })
+            })
+        }
+        route => {
+            let score = (route == 1).then_some(grade.entered);
+            command!(GiveFeedback {
+                assignment,
+                students: [message!(StudentFeedback { user, attempt, score, feedback: feedback.to_owned() })]
+            })
+        }
+    };
+    let route = crate::json::name(&body);
+    let changed = term.differences(&term.with(body)?).into_iter().find(|it| is_rescored(it) || it.changes_score());
+    let kind = changed.map(|it| if it.cell == cell { it.kind() } else { "other work".into() }).unwrap_or_default();
+    judge.expect(changed.is_none(), &format!("{route}, {kind}"), (cell, changed));
+    Some(())
+}

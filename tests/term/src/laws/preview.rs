@@ -1,0 +1,187 @@
+//! The preview equals the effect, over the whole gradebook.
+
+use lectern_lms::handlers;
+use lectern_proto::internal::v1::{ImportRows, command::Body};
+use lectern_proto::v1;
+use prost::Message as _;
+use serde_json::json;
+
+use super::moves::Total;
+use super::{Check, Event, Judge};
+use crate::book::{Cell, Difference, Origin};
+use crate::class::{INSTRUCTOR, LIMITED_TA, STUDENTS, TA};
+use crate::term::{response, username};
+use crate::{client, json};
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(100, "a change of rules", rule_change),
+    Check::effect(100, "a bulk change or an import", bulk_change),
+    Check::effect(100, "uploaded feedback", feedback),
+    Check::effect(100, "a rerun of the tests", rerun),
+    Check::effect(100, "an extension for an outage", outage),
+];
+
+/// Returns the changes of score among the students in the gradebook.
+fn effects(event: &Event<'_>) -> Vec<Difference> {
+    let mut changes = event.before.differences(&event.after);
+    changes.retain(|it| {
+        event.after.settings(it.cell.assignment).is_some_and(|settings| settings.published)
+            && has_row(event, it.cell.user)
+    });
+    changes
+}
+
+fn has_row(event: &Event<'_>, user: &str) -> bool {
+    [&event.before, &event.after]
+        .iter()
+        .all(|term| term.gradebook().rows.iter().any(|row| username(row.student.as_ref()) == user))
+}
+
+fn find(event: &Event<'_>, assignment: &str, student: Option<&v1::PersonRef>) -> Option<Cell> {
+    let mut cells = STUDENTS.into_iter().filter_map(|user| client::cell(assignment, user));
+    cells.find(|cell| client::alias(&event.before, *cell) == username(student))
+}
+
+fn is_beyond_sight(event: &Event<'_>, judge: &mut Judge<'_>, cell: Cell) -> bool {
+    let term = &event.before;
+    let is_teammate = event.step.who == LIMITED_TA
+        && !term.is_in_section_a(cell.user)
+        && term.teammates(cell.user).iter().any(|it| term.is_in_section_a(it));
+    judge.except(is_teammate, "a teaching assistant's preview doesn't show a teammate from another section")
+}
+
+fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Event { before, after, step, .. } = event;
+    let name = step.name();
+    let descriptor = json::descriptor("v1.RuleChange");
+    descriptor
+        .get_field_by_name(name)
+        .filter(|_| !event.was_busy && [INSTRUCTOR, TA, LIMITED_TA].contains(&step.who))?;
+    let change =
+        v1::RuleChange::decode(&*json::encode(&descriptor, &json!({ name: json::fields(&event.sent) }))?).ok()?;
+    let preview = read!(before, step.who, preview_rule_changes { changes: [change] });
+    judge.equal(&format!("{name}, refusal"), event.answer.as_ref().err(), &preview.is_some(), &event.answer.is_ok());
+    let preview = preview.filter(|_| event.answer.is_ok())?;
+
+    let mut listed = Vec::new();
+    for row in &preview.scores {
+        let cell = client::cell(&row.assignment_slug, username(row.student.as_ref()))?;
+        let actual = [before, after].map(|term| term.grade(cell).map(|it| it.score));
+        judge.equal(&format!("{name}, listed score"), cell, &[row.before, row.after], &actual);
+        listed.push(cell);
+    }
+    let mut moved = 0;
+    let mut posted_down = 0;
+    for change in effects(event) {
+        let both = change.old.zip(change.new);
+        if both.is_some_and(|(old, new)| new.possible == 0 && old.possible > 0)
+            || is_beyond_sight(event, judge, change.cell)
+        {
+            return None;
+        }
+        let moves = both.is_none_or(|(old, new)| new.compare_share(old).is_ne());
+        let falls = |old: crate::book::Grade| {
+            change.new.map_or(old.attempt > 0 && old.origin != Origin::Missing, |new| new.compare_share(old).is_lt())
+        };
+        moved += u32::from(moves);
+        posted_down += u32::from(change.old.is_some_and(|old| old.posted && falls(old)));
+        if moves || both.is_some_and(|(old, new)| new.frozen && !old.frozen) {
+            let is_shown = listed.contains(&change.cell)
+                || judge
+                    .except(after.is_anonymous(change.cell.assignment), "anonymous work appears only in the counts");
+            judge.expect(is_shown, &format!("{name}, unlisted score"), change);
+        }
+    }
+    if before.gradebook().rows.len() == after.gradebook().rows.len() {
+        judge.equal(
+            &format!("{name}, counts"),
+            "moved and posted down",
+            &[preview.up + preview.down, preview.posted_down],
+            &[moved, posted_down],
+        );
+        for (old, new) in before.gradebook().rows.iter().zip(&after.gradebook().rows) {
+            let [old_letters, new_letters] = [old, new].map(|row| Total::of(row.total.as_ref()).letters);
+            let actual = old_letters.iter().zip(&new_letters).find(|(old, new)| old != new);
+            let shown =
+                preview.letter_changes.iter().find(|it| it.student == old.student).map(|it| (&it.before, &it.after));
+            judge.equal(&format!("{name}, letters"), username(old.student.as_ref()), &shown, &actual);
+        }
+    }
+    Some(())
+}
+
+fn bulk_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let name = event.step.name();
+    matches!(event.sent, Body::ChangeGrades(_) | Body::ImportRoster(_) | Body::ImportTeams(_)).then_some(())?;
+    let mut copy = event.before.clone();
+    let answer = copy.send(event.step.who, event.step.with_field("preview", true)?);
+    judge.expect(answer.is_ok(), &format!("{name}, refusal"), &answer);
+    judge.equal(&format!("{name}, stored"), "tables", &event.before.tables.changed_tables(&copy.tables), &Vec::new());
+    if !matches!(event.sent, Body::ChangeGrades(_)) {
+        judge.equal(name, "rows", &response::<ImportRows>(&answer), &response(&event.answer));
+        return Some(());
+    }
+    let rows = response::<v1::ChangeGradesResponse>(&answer)?.changes;
+    let listed =
+        rows.iter().filter_map(|row| Some((find(event, &row.assignment_slug, row.student.as_ref())?, row.after)));
+    compare_rows(event, judge, &listed.collect::<Vec<_>>());
+    Some(())
+}
+
+fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Body::GiveFeedback(request) = &event.sent else { return None };
+    let rows = event
+        .before
+        .read(event.step.who, handlers::preview_feedback, |it| it.feedback = Some(request.clone()))
+        .unwrap_or_default()
+        .changes;
+    let listed = rows.iter().filter_map(|row| {
+        Some((find(event, &request.assignment, row.student.as_ref())?, row.after.as_ref().map(|it| it.score)))
+    });
+    compare_rows(event, judge, &listed.collect::<Vec<_>>());
+    Some(())
+}
+
+fn compare_rows(event: &Event<'_>, judge: &mut Judge<'_>, listed: &[(Cell, Option<i64>)]) {
+    let route = ["undo", "csv", "rule"].into_iter().find(|it| !event.step.fields[*it].is_null()).unwrap_or("upload");
+    for (cell, score) in listed {
+        let actual = event.after.grade(*cell);
+        judge.expect(*score == actual.map(|it| it.score), &format!("{route}, listed score"), (cell, score, actual));
+    }
+    for change in effects(event).into_iter().filter(Difference::changes_score) {
+        let is_shown = listed.iter().any(|(cell, _)| *cell == change.cell)
+            || is_beyond_sight(event, judge, change.cell)
+            || judge
+                .except(event.after.is_anonymous(change.cell.assignment), "anonymous work appears only in the counts");
+        judge.expect(is_shown, &format!("{route}, unlisted score"), change);
+    }
+}
+
+fn rerun(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Body::RerunChecks(request) = &event.sent else { return None };
+    let state = read!(event.before, INSTRUCTOR, get_checker { assignment: &request.assignment })?;
+    let shown = state.rerun.filter(|_| request.action() == v1::RerunAction::Apply)?;
+    let checker = state.checker?;
+    if judge.except(
+        checker.settings?.scores() == v1::CheckScores::Shown || checker.blocked_by_rubric,
+        "tests that give no grades count their own results",
+    ) {
+        return None;
+    }
+    let changes: Vec<_> = effects(event)
+        .into_iter()
+        .filter(|it| it.changes_score() && it.cell.assignment == request.assignment)
+        .collect();
+    let down = changes.iter().filter(|it| it.new.map(|new| new.score) < it.old.map(|old| old.score)).count();
+    judge.equal("up and down", &changes, &[shown.up as usize, shown.down as usize], &[changes.len() - down, down]);
+    Some(())
+}
+
+fn outage(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Body::ExtendForOutage(request) = &event.sent else { return None };
+    let plan = event
+        .before
+        .read(event.step.who, handlers::plan_outage_extension, |it| it.extension.clone_from(&request.extension))?;
+    judge.equal("dates", "moved", &plan.moved, &response::<v1::ExtendForOutageResponse>(&event.answer)?.moved);
+    Some(())
+}

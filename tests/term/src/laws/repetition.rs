@@ -1,0 +1,126 @@
+//! A retry with the same key changes nothing. Refusals and batch sizes change nothing. Undo restores.
+
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
+
+use super::{Check, Event, Judge};
+use crate::class::{DAY_MS, HOUR_MS};
+use crate::client;
+use crate::term::{Term, response};
+
+pub(super) const CHECKS: &[Check] = &[
+    Check::always(30, "a retry changes nothing", retry),
+    Check::always(100, "a refusal changes nothing", refusal),
+    Check::effect(50, "the size of batches changes nothing", batches),
+    Check::effect(100, "undo restores", undo),
+    Check::effect(100, "undo restores after other changes", later_undo),
+    Check::effect(50, "restoring a rule restores the scores", restore),
+];
+
+fn retry(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    // The cluster's own commands name no course, and take no key.
+    event.step.fields["course"].as_str().or(event.step.fields["report"].as_object().map(|_| ""))?;
+    let mut again = event.after.clone();
+    let answer = again.apply(event.step.who, &event.key, event.sent.clone());
+    judge.equal(event.step.name(), "tables", &event.after.tables.changed_tables(&again.tables), &Vec::new());
+    judge.equal(event.step.name(), "refusal", &answer.as_ref().err(), &event.answer.as_ref().err());
+    Some(())
+}
+
+fn refusal(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let refused = event.answer.as_ref().err()?;
+    judge.equal(event.step.name(), refused, &event.unsettled.tables.changed_tables(&event.applied.tables), &Vec::new());
+    Some(())
+}
+
+/// Plays the step in batches of one or two students, and lets time pass between them.
+fn batches(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let step = event.step;
+    event.before.differences(&event.after).first()?;
+    let mut slow = event.before.clone();
+    slow.tables.batch_limit = judge.dice.pick(&[1, 2]);
+    slow.now_ms += i64::from(step.wait_hours) * HOUR_MS;
+    slow.apply(step.who, "", event.sent.clone()).ok().filter(|_| slow.has_jobs())?;
+    slow.run_batch();
+    let pause_ms = judge.dice.pick(&[0, 2 * DAY_MS]);
+    let kind = format!("{}{}", step.name(), if pause_ms > 0 { " with a pause" } else { "" });
+    judge.same_scores(&kind, &event.before.after_step(step)?.later(pause_ms), &slow.later(pause_ms));
+    Some(())
+}
+
+fn undone(term: &Term) -> Option<Term> {
+    term.with(command!(ChangeGrades { what: What::Undo("0".into()) }))
+}
+
+fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let restored = match &event.step.body {
+        Body::ChangeGrades(it) if !matches!(it.what, Some(What::Undo(_))) => {
+            response::<v1::ChangeGradesResponse>(&event.answer).filter(|it| it.changed > 0)?;
+            undone(&event.after)
+        }
+        Body::RerunChecks(it) if it.action() == RerunAction::Apply => {
+            event.after.with(event.step.with_field("action", RerunAction::Undo as i32)?)
+        }
+        _ => return None,
+    };
+    judge.expect(restored.is_some(), "refused", event.step.name());
+    let restored = restored?;
+    judge.same_scores(event.step.name(), &event.before, &restored);
+    for change in event.before.differences(&restored).iter().filter(|it| !it.changes_score()) {
+        let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
+        judge.expect(old == new, &format!("{}, facts", event.step.name()), change);
+    }
+    Some(())
+}
+
+/// A bulk change, some changes of rules and an undo equal the changes of rules alone.
+fn later_undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let is_rule = |body: &Body| {
+        matches!(
+            body,
+            Body::UpdateGradingPolicy(_)
+                | Body::UpdateAssignment(_)
+                | Body::SetOverride(_)
+                | Body::PostponeDates(_)
+                | Body::GiveUnits(_)
+                | Body::RegradeItem(_)
+                | Body::Advance(_)
+                | Body::ReportCheck(_)
+                | Body::LeaseChecks(_)
+        )
+    };
+    is_rule(&event.step.body).then_some(())?;
+    let at = event.recent.iter().rposition(|it| !is_rule(&it.1.body))?;
+    let (start, bulk) = &*event.recent[at];
+    (matches!(bulk.body, Body::ChangeGrades(_)) && bulk.fields["undo"].is_null()).then_some(())?;
+    start.differences(&start.after_step(bulk)?).first()?;
+    let without = event.recent[at + 1..]
+        .iter()
+        .try_fold(start.clone(), |term, it| term.after_step(&it.1))?
+        .after_step(event.step)?;
+    judge.same_scores(event.step.name(), &without.thawed()?, &undone(&event.after)?.thawed()?);
+    Some(())
+}
+
+/// Changing a rule back is how an instructor undoes it.
+fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let Event { before, after, step, .. } = event;
+    before.differences(after).first()?;
+    let back = match &step.body {
+        Body::UpdateGradingPolicy(_) => command!(UpdateGradingPolicy { policy: before.policy(), lower: true }),
+        Body::UpdateAssignment(_) => client::edit(before, step.assignment()?, true, |_| {})?,
+        Body::GiveUnits(it) => step.with_field("units", -it.units)?,
+        Body::SetOverride(it) => {
+            let settings =
+                client::extension(before, &it.assignment, &it.user, &it.section).and_then(|old| old.settings);
+            Body::SetOverride(v1::SetOverrideRequest {
+                settings: settings.or(Some(v1::OverrideSettings::default())),
+                lower: true,
+                ..it.clone()
+            })
+        }
+        _ => return None,
+    };
+    judge.same_scores(step.name(), &before.thawed()?, &after.with(back)?.thawed()?);
+    Some(())
+}

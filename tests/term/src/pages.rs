@@ -1,0 +1,111 @@
+//! Everything that a person can read about the course. The list comes from the contract, so it covers new reads.
+
+use std::sync::LazyLock;
+
+use lectern_proto::v1;
+use prost::Message as _;
+use prost_reflect::MessageDescriptor;
+use serde_json::{Value as Json, json};
+
+use crate::class::{COURSE, Name, TEAM_SET};
+use crate::json;
+use crate::term::Term;
+
+type Query = fn(&Term, Name, &[u8]) -> Option<Vec<u8>>;
+
+struct Method {
+    name: &'static str,
+    request: MessageDescriptor,
+    response: MessageDescriptor,
+    query: Query,
+}
+
+/// One read with its arguments.
+pub(crate) struct Page {
+    method: &'static Method,
+    request: Vec<u8>,
+}
+
+macro_rules! methods {
+    ($module:ident::$service:ident reads { $($name:ident, $request:ident;)* } writes { $($writes:tt)* }) => {
+        fn reads() -> Vec<Method> {
+            vec![$(Method::new(stringify!($name), stringify!($request), |term, who, request| {
+                let request = v1::$request::decode(request).expect("the request decodes");
+                Some(term.query(who, lectern_lms::handlers::$name, &request)?.encode_to_vec())
+            })),*]
+        }
+    };
+}
+
+macro_rules! services {
+    ($($service:ident)*) => {
+        $(
+            struct $service;
+
+            impl $service {
+                lectern_proto::service_methods!($service, methods, {});
+            }
+        )*
+
+        static METHODS: LazyLock<Vec<Method>> = LazyLock::new(|| [$($service::reads()),*].into_iter().flatten().collect());
+    };
+}
+
+services! {
+    AccountService AnnouncementService AssignmentService AttendanceService AuditService BulkGradeService
+    CalendarService CheckService CommentService CourseService GradeService GraderService GradingService HomeService
+    LatenessService PracticeService ProctoringService QuizService RegradeService RetentionService RubricService
+    SubmissionService TeamService ThreadService
+}
+
+impl Method {
+    fn new(name: &'static str, request: &str, query: Query) -> Self {
+        let request = json::descriptor(&format!("v1.{request}"));
+        let method = json::POOL.services().find_map(|service| service.methods().find(|it| it.input() == request));
+        Self { name, response: method.expect("a method takes the request").output(), request, query }
+    }
+}
+
+impl Page {
+    /// Returns every read, both without arguments and about the given assignment and student.
+    pub fn all(term: &Term, assignment: &str, user: &str) -> Vec<Self> {
+        let mut pages: Vec<Self> = Vec::new();
+        for method in &*METHODS {
+            let has = |field: &str| method.request.get_field_by_name(field).is_some();
+            for (assignment, user) in [("", ""), (assignment, ""), ("", user), (assignment, user)] {
+                if (!assignment.is_empty() && !has("assignment")) || (!user.is_empty() && !has("user")) {
+                    continue;
+                }
+                let texts = [("course", COURSE), ("assignment", assignment), ("user", user), ("team_set", TEAM_SET)];
+                let mut fields: Json = texts.into_iter().filter(|(field, _)| has(field)).collect();
+                if has("number") {
+                    fields["number"] = json!(1);
+                }
+                if method.name == "list_own_records" {
+                    fields["page_token"] = json!(lectern_lms::to_hex(&term.ids.course));
+                }
+                pages.push(Self { method, request: json::encode(&method.request, &fields).expect("the fields exist") });
+            }
+        }
+        pages
+    }
+
+    pub fn name(&self) -> &'static str {
+        self.method.name
+    }
+
+    pub fn read(&self, term: &Term, who: Name) -> Option<Vec<u8>> {
+        (self.method.query)(term, who, &self.request)
+    }
+
+    /// Returns the fields in which the page differs between two terms, each with both values.
+    pub fn differences(&self, who: Name, old: &Term, new: &Term) -> Vec<(String, String)> {
+        let responses = [old, new].map(|term| self.read(term, who));
+        if responses[0] == responses[1] {
+            return Vec::new();
+        }
+        let [old, new] =
+            responses.map(|it| it.map_or(json!("refused"), |it| json::decode(self.method.response.clone(), &it)));
+        json::differences(self.name(), &old, &new)
+    }
+}

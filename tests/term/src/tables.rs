@@ -1,0 +1,87 @@
+//! Copy-on-write tables, so that a law can copy a term at almost no cost.
+
+use std::collections::BTreeMap;
+use std::ops::Bound;
+use std::rc::Rc;
+
+use lectern_lms::{ALL_TABLES, Change, Order, Rows, Store, StoreError, Table};
+
+type Map = BTreeMap<Rc<[u8]>, Rc<[u8]>>;
+
+/// The replicated state.
+#[derive(Clone)]
+pub(crate) struct Tables {
+    /// The rows by table number.
+    maps: Rc<Vec<Rc<Map>>>,
+    /// The most rows that one batch of a job may handle.
+    pub batch_limit: usize,
+}
+
+impl Tables {
+    pub fn copy_of(store: &dyn Store) -> Self {
+        let mut maps: Vec<Rc<Map>> = (0..=u8::MAX).map(|_| Rc::default()).collect();
+        for &table in ALL_TABLES {
+            let rows = store.range(table, &[], None, Order::Ascending, usize::MAX).expect("memory is readable");
+            maps[table as usize] = Rc::new(rows.into_iter().map(|(key, value)| (key.into(), value.into())).collect());
+        }
+        Self { maps: Rc::new(maps), batch_limit: usize::MAX }
+    }
+
+    pub fn commit(&mut self, changes: Vec<Change>) {
+        for Change { table, key, value } in changes {
+            let map = Rc::make_mut(&mut Rc::make_mut(&mut self.maps)[table as usize]);
+            match value {
+                Some(value) => map.insert(key.into(), value.into()),
+                None => map.remove(&*key),
+            };
+        }
+    }
+
+    /// Returns the keys whose values differ between two copies of a table.
+    pub fn differences(&self, other: &Self, table: Table) -> Vec<Rc<[u8]>> {
+        let ours = &self.maps[table as usize];
+        let theirs = &other.maps[table as usize];
+        if Rc::ptr_eq(ours, theirs) {
+            return Vec::new();
+        }
+        let changed = ours.iter().filter(|(key, value)| theirs.get(*key) != Some(*value)).map(|(key, _)| key);
+        changed.chain(theirs.keys().filter(|key| !ours.contains_key(*key))).cloned().collect()
+    }
+
+    /// Returns the tables that differ, apart from the clock and the recorded answers.
+    pub fn changed_tables(&self, other: &Self) -> Vec<Table> {
+        let tables = ALL_TABLES.iter().copied();
+        let content = tables.filter(|it| !matches!(it, Table::Cluster | Table::Idempotency | Table::IdempotencyByTime));
+        content.filter(|table| !self.differences(other, *table).is_empty()).collect()
+    }
+}
+
+impl Store for Tables {
+    fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        Ok(self.maps[table as usize].get(key).map(|value| value.to_vec()))
+    }
+
+    fn range(
+        &self,
+        table: Table,
+        from: &[u8],
+        to: Option<&[u8]>,
+        order: Order,
+        limit: usize,
+    ) -> Result<Rows, StoreError> {
+        if to.is_some_and(|to| from >= to) {
+            return Ok(Rows::new());
+        }
+        let bounds = (Bound::Included(from), to.map_or(Bound::Unbounded, Bound::Excluded));
+        let rows =
+            self.maps[table as usize].range::<[u8], _>(bounds).map(|(key, value)| (key.to_vec(), value.to_vec()));
+        Ok(match order {
+            Order::Ascending => rows.take(limit).collect(),
+            Order::Descending => rows.rev().take(limit).collect(),
+        })
+    }
+
+    fn batch_size(&self, usual: usize) -> usize {
+        usual.min(self.batch_limit)
+    }
+}

@@ -1,0 +1,76 @@
+//! Plays the fixed seeds, the written stories and the known mistakes.
+
+use lectern_term::{Law, Options, Report, play, replay, shrink};
+
+/// About a minute on one core.
+const SEEDS: u64 = 60;
+
+#[test]
+fn fixed_seeds_break_no_law() {
+    let mut report = Report::default();
+    for seed in 0..SEEDS {
+        play(seed, Options::default(), &mut report);
+    }
+    if let Some(first) = report.findings.values().next() {
+        panic!(
+            "{:#?}\nThe first, from seed {}:\n{}",
+            report.findings.keys(),
+            first.seed,
+            shrink(first, Options::default())
+        );
+    }
+    assert_eq!(report.gaps(), Vec::<String>::new());
+}
+
+#[test]
+fn written_stories_break_no_law() {
+    let mut broken = Vec::new();
+    for entry in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/stories")).unwrap() {
+        let path = entry.unwrap().path();
+        let story = std::fs::read_to_string(&path).unwrap().parse().unwrap();
+        broken.extend(replay(&story, Options::default()).into_iter().map(|violation| (path.clone(), violation)));
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+/// Returns a violation that occurs with the law's mistake, and not without it.
+fn find_mistake(law: Law) -> lectern_term::Finding {
+    let options = Options { only: Some(law), mistake: Some(law) };
+    let found = (0..SEEDS).find_map(|seed| {
+        let mut report = Report::default();
+        play(seed, options, &mut report);
+        let finding = report.findings.into_values().find(|it| it.violation.law == Some(law))?;
+        replay(&finding.story, Options { mistake: None, ..options }).is_empty().then_some(finding)
+    });
+    found.unwrap_or_else(|| panic!("the law of {law} missed its known mistake"))
+}
+
+#[test]
+fn each_law_finds_its_known_mistake() {
+    for &law in <Law as clap::ValueEnum>::value_variants() {
+        find_mistake(law);
+    }
+}
+
+#[test]
+fn shrunk_story_fails_when_read_back() {
+    let options = Options { only: Some(Law::Reach), mistake: Some(Law::Reach) };
+    let finding = shrink(&find_mistake(Law::Reach), options);
+    assert!(finding.story.to_string().lines().count() <= 8, "{finding}");
+    let violations = replay(&finding.to_string().parse().unwrap(), options);
+    assert!(violations.iter().any(|it| it.title == finding.violation.title), "{finding}");
+}
+
+#[test]
+fn bad_story_names_its_line() {
+    for line in [
+        "submit",
+        "1 +0h nobody submit {}",
+        "1 +0h ada submit {\"txet\":1}",
+        "1 +0h ada submit []",
+        "1 0 ada submit {}",
+    ] {
+        let error = format!("# A comment\n{line}").parse::<lectern_term::Story>().err().unwrap();
+        assert!(error.to_string().starts_with("line 2 "), "{error}");
+    }
+}
