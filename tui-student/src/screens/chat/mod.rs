@@ -271,7 +271,7 @@ impl Screen<Student> for Chat {
             (Message::Shared(shared::Message::Discussion(discussion::Message::Cited(found))), Some(dialogue)) => {
                 match found {
                     Ok((material, page)) => {
-                        cx.push(ReaderScreen::at_page(&dialogue.thread.course_slug, material, page))
+                        cx.push(ReaderScreen::at_page(&dialogue.thread.course_slug, material, page));
                     }
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
                 }
