@@ -110,7 +110,7 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
         match scores.get(index).filter(|score| **score != grade.score) {
             None => same.push(*username),
             Some(&score) if score > grade.entered_score => {
-                others.push(format!(" {username} keeps {}.", text::points(score)))
+                others.push(format!(" {username} keeps {}.", text::points(score)));
             }
             Some(&score) => {
                 let deducted = text::points(grade.entered_score - score);

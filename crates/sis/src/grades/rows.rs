@@ -162,7 +162,14 @@ impl Reader<'_> {
             [(_, only)] => Some(only),
             _ => self.single_assignment.then_some(0),
         };
-        if columns.assignment_name.is_none() && only.is_some_and(|only| self.assignments[only].anonymous) {
+        // The gradebook shows excuses by name, even while an assignment is anonymous.
+        let is_named_excuse = columns.criteria.is_empty()
+            && columns.scores.iter().any(|(at, _)| is_excuse(row.cell(*at)))
+            && self.people.find(columns, row).is_ok();
+        if !is_named_excuse
+            && columns.assignment_name.is_none()
+            && only.is_some_and(|only| self.assignments[only].anonymous)
+        {
             let number = columns
                 .ids
                 .iter()
@@ -203,7 +210,7 @@ impl Reader<'_> {
         }
         let target = self.assignments[assignment];
         let subject = format!("{} {}", label(columns, row), target.slug);
-        if target.anonymous && (columns.scores.len() > 1 || columns.assignment_name.is_some()) {
+        if target.anonymous && !is_excuse(cell) && (columns.scores.len() > 1 || columns.assignment_name.is_some()) {
             self.notes.add_skipped(
                 row.line,
                 &subject,
@@ -211,8 +218,8 @@ impl Reader<'_> {
             );
             return None;
         }
-        if matches!(&*fold(cell), "ex" | "excused") {
-            if target.anonymous {
+        if is_excuse(cell) {
+            if student_id.starts_with(ANONYMOUS_PREFIX) {
                 self.notes.add_skipped(
                     row.line,
                     &subject,
@@ -266,6 +273,10 @@ impl Reader<'_> {
 pub(super) fn has_student(columns: &Columns, row: &Line) -> bool {
     let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
     ids.any(|id| !id.is_empty()) || !matches!(&*fold(&name(columns, row)), "" | "points possible")
+}
+
+fn is_excuse(cell: &str) -> bool {
+    matches!(&*fold(cell), "ex" | "excused")
 }
 
 /// Returns true if a cell has no score: it is empty, a dash (Moodle), or `N/A` (Canvas, for work not assigned to the

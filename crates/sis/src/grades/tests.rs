@@ -315,3 +315,11 @@ fn reports_row_that_replaces_a_score() {
     let (_, grades) = read("assignment,student_id,score,max_score\nhw1,ada,7,10\nhw1,ada,8,10\n", None);
     assert_eq!(grades.notes[0].message, "replaces the score 7 that an earlier row has for hw1");
 }
+
+#[test]
+fn reads_named_excuse_from_anonymous_assignment() {
+    for text in ["student,exam\nada,EX\n", "student,hw1,exam\nada,3,EX\n"] {
+        let grades = try_read(text, None).unwrap();
+        assert!(grades.notes.is_empty() && grades.excuses.len() == 1, "{grades:?}");
+    }
+}

@@ -3,10 +3,11 @@
 //! Work that falls due in such a period is never missing. The scores that a student already has keep following the
 //! class's rules, curves and team grades, so that leaving and returning changes none of them.
 
-use lectern_proto::internal::v1::{AbsenceRecord, EnrollmentRecord};
+use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRecord};
 
 use crate::access::enrollment;
-use crate::store::{Store, StoreResult, levels};
+use crate::records::{account, dates, extension};
+use crate::store::{Store, StoreResult, levels, lookup};
 
 /// The number of absences that an enrolment keeps. Older ones are merged.
 const KEPT: usize = 16;
@@ -18,6 +19,18 @@ pub(crate) fn was_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
     }
     let covers = |it: &AbsenceRecord| it.from_ms <= at_ms && it.until_ms.is_none_or(|until_ms| at_ms < until_ms);
     at_ms < student.created_at_ms || student.absences.iter().any(covers)
+}
+
+/// Returns true if somebody who has left the course, and may return, was still a student when the assignment was due.
+pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+    let member = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    if member.absences.last().is_none_or(|absence| absence.until_ms.is_some()) {
+        return Ok(false);
+    }
+    let may_return = lookup::user(store, user_id)?.is_some_and(|it| account::enrollment_state(&it).is_ok());
+    let (due, _) = dates::configured_due_and_lock(assignment, &extension::in_effect(store, assignment, user_id)?);
+    let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
+    Ok(may_return && due.is_some_and(|due| !was_away(&member, due.max(published_at_ms))))
 }
 
 /// Returns the absences to store when an enrolment changes from `before` to `after`.

@@ -10,7 +10,7 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
-use crate::records::{anonymous, effective_attempt, grade, submission};
+use crate::records::{absence, anonymous, effective_attempt, grade, submission};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -239,7 +239,8 @@ pub(crate) fn co_authors(store: &dyn Store, assignment_id: &str, user_id: &str) 
 ///
 /// A member is included if all of these hold:
 /// - They have no individual grade.
-/// - They are visible to the grader. If they have left the course, they took part in the attempt.
+/// - They are visible to the grader. If they have left the course, they took part in the attempt, already have
+///   its grade, or left after the due date.
 /// - Their current grade is for this attempt, or the same submission counts for both students.
 pub(crate) fn graded_with(
     store: &dyn Store,
@@ -253,7 +254,8 @@ pub(crate) fn graded_with(
         let theirs = grade::grade(store, assignment_id, &other)?;
         let has_own = theirs.as_ref().is_some_and(|grade| grade.own);
         let is_for_attempt = theirs.is_some_and(|grade| grade.attempt == attempt);
-        let graded = (attempt > 0 && levels::has_score_causes(store)?)
+        let graded = ((attempt > 0 || is_for_attempt) && levels::has_score_causes(store)?)
+            || absence::left_after_due(store, assignment, &other)?
             || enrollment_matches(store, &assignment.course_id, &other, enrollment::is_graded_student)?;
         if !has_own
             && graded

@@ -235,10 +235,12 @@ impl Reader<'_> {
     }
 
     fn read_row(&mut self, plan: &mut Plan, columns: &Columns, read_row: &Line, width: usize) -> Result<()> {
+        let is_named = self.has_causes && !read_row.cells.iter().any(|cell| anonymous::is_anonymous_username(cell));
+        let is_blank = |cell: &String| cell.is_empty() || (is_named && cell.eq_ignore_ascii_case("ex"));
         let has_scores =
-            columns.scores.iter().any(|(at, _)| read_row.cells.get(*at).is_some_and(|cell| !cell.is_empty()));
+            columns.scores.iter().any(|(at, _)| read_row.cells.get(*at).is_some_and(|cell| !is_blank(cell)));
         if !has_scores && anonymous_assignment(plan).is_some() {
-            // Skip rows without scores. For an anonymous assignment, the export has student names but no scores.
+            // Skip rows without scores. For an anonymous assignment, the export has only names and excuses.
             return Ok(());
         }
         let mut errors = Vec::new();
@@ -354,7 +356,8 @@ impl Reader<'_> {
                 continue;
             }
             let slug = &assignment.slug;
-            if !by_number && anonymous::is_active(&assignment) {
+            let is_excuse = self.has_causes && cell.eq_ignore_ascii_case("ex");
+            if !by_number && !is_excuse && anonymous::is_active(&assignment) {
                 errors.push(rows::anonymous(&slug));
                 continue;
             }

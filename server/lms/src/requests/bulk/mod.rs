@@ -99,6 +99,9 @@ pub(crate) fn change_grades(
     tx: &mut Tx<'_, '_>,
     request: &v1::ChangeGradesRequest,
 ) -> Result<v1::ChangeGradesResponse> {
+    if request.preview && tx.context.feature_level >= levels::SCORE_CAUSES {
+        return preview_plan(&tx.view(), request, words::render_legacy);
+    }
     let plan = plan(&tx.view(), request)?;
     if request.preview {
         return Ok(plan.response(&*tx.store, words::render_legacy)?);
@@ -117,12 +120,18 @@ pub(crate) fn change_grades(
 
 /// Previews the effect of `change_grades` without changing anything.
 pub fn preview_grades(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<v1::ChangeGradesResponse> {
-    catch_up::before_preview(view, &request.course, |view| {
-        let plan = plan(view, request)?;
-        let mut response = plan.response(view.store, words::render)?;
-        effects::play(view, plan, &mut response.changes)?;
-        Ok(response)
-    })
+    catch_up::before_preview(view, &request.course, |view| preview_plan(view, request, words::render))
+}
+
+fn preview_plan(
+    view: &View<'_>,
+    request: &v1::ChangeGradesRequest,
+    format_reason: fn(&Words) -> String,
+) -> Result<v1::ChangeGradesResponse> {
+    let plan = plan(view, request)?;
+    let mut response = plan.response(view.store, format_reason)?;
+    effects::play(view, plan, &mut response.changes)?;
+    Ok(response)
 }
 
 fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {

@@ -12,15 +12,14 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment::points_possible;
 use crate::records::audience;
-use crate::records::{absence, account, anonymous, grade};
+use crate::records::{absence, anonymous, grade};
 use crate::requests::bulk::{Change, NewGrade, Plan, find_assignment};
-use crate::rules::missing::{self, Verdict};
 use crate::rules::settle;
 use crate::rules::settle::Cause;
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
-use crate::store::{StoreExt, levels, limits, lookup, paging, tables, validate};
+use crate::store::{StoreExt, levels, limits, paging, tables, validate};
 
 /// A student that the rule applies to, with their current grade.
 struct Student {
@@ -225,23 +224,14 @@ fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, 
         let is_missing = student.grade.is_none()
             && !has_submitted
             && grade::is_missing(view, &plan.access.course, &assignment, &student.user_id)?;
-        let is_missing = is_missing && (!student.has_left || left_after_due(view, plan, &student.user_id)?);
+        let is_missing =
+            is_missing && (!student.has_left || absence::left_after_due(view.store, &assignment, &student.user_id)?);
         if is_missing {
             let grade = GradeRecord { entered_score: score, automatic: true, ..GradeRecord::default() };
             add_change(view, plan, student.user_id, None, grade)?;
         }
     }
     Ok(())
-}
-
-/// Returns true if somebody who has left the course was still a student when the plan's assignment was due.
-fn left_after_due(view: &View<'_>, plan: &Plan, user_id: &str) -> Result<bool> {
-    let course = &plan.access.course;
-    let member = enrollment::find(view.store, &course.course_id, user_id)?.unwrap_or_default();
-    let may_return = lookup::user(view.store, user_id)?.is_some_and(|it| account::enrollment_state(&it).is_ok());
-    Ok(may_return
-        && member.absences.last().is_some_and(|absence| absence.until_ms.is_none())
-        && matches!(missing::classify(view, course, &plan.assignments[0], user_id)?, Verdict::Missing))
 }
 
 fn add_change(

@@ -280,7 +280,10 @@ fn guard(rules: &Rules<'_>, facts: &Facts<'_>, work: &Work, trigger: &Trigger<'_
             // If this recalculation may lower grades, only respect freezes from before it started. A later command may
             // have frozen the grade merely because the recalculation hadn't reached it yet.
             let is_frozen = grade.frozen.is_some_and(|frozen| lower_since.is_none_or(|since| frozen.index < since));
-            if (is_old || is_frozen) && !(unfreeze && is_target) { Guard::Frozen } else { posted(cause) }
+            // A curve above what the late rule allows is frozen too. Taking it away needs consent, even before posting.
+            let keeps_curve = rules.has_causes && !grade.adjusted_by_user_id.is_empty() && !cause.may_lower();
+            let is_released = unfreeze && is_target && !keeps_curve;
+            if (is_old || is_frozen) && !is_released { Guard::Frozen } else { posted(cause) }
         }
         _ if is_old => Guard::Fixed,
         _ if grade.frozen.is_some() => Guard::Frozen,
