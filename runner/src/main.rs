@@ -18,7 +18,9 @@ mod serve;
 mod verify;
 
 #[cfg(target_os = "linux")]
-use commands::main;
+fn main() -> std::process::ExitCode {
+    commands::main()
+}
 
 #[cfg(not(target_os = "linux"))]
 fn main() -> std::process::ExitCode {

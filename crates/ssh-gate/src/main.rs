@@ -34,7 +34,9 @@ mod sshd;
 use lectern_ssh::{request, system, users};
 
 #[cfg(target_os = "linux")]
-use cli::main;
+fn main() -> std::process::ExitCode {
+    cli::main()
+}
 
 #[cfg(not(target_os = "linux"))]
 fn main() -> std::process::ExitCode {

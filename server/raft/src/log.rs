@@ -257,7 +257,7 @@ impl<D: Disk> Log<D> {
             batch.put(format::LAST, format::encode_numbers(&[self.term_index.last()]));
         }
         if let Some(hard_state) = hard_state {
-            self.hard_state = hard_state.clone();
+            self.hard_state = *hard_state;
             self.commit_dirty = false;
             batch.put(format::HARD_STATE, format::encode_hard_state(hard_state));
         }
@@ -273,7 +273,7 @@ impl<D: Disk> Log<D> {
 
     /// Returns the hard state if its commit index hasn't been written to disk yet.
     pub(crate) fn unwritten_hard_state(&self) -> Option<HardState> {
-        self.commit_dirty.then(|| self.hard_state.clone())
+        self.commit_dirty.then_some(self.hard_state)
     }
 
     fn truncate_from(&mut self, index: u64) {

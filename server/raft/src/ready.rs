@@ -143,7 +143,7 @@ impl<D: Disk> Replica<D> {
             self.effects.append(&mut held);
         }
         let entries = ready.take_entries();
-        let hard_state = ready.hs().cloned();
+        let hard_state = ready.hs().copied();
         if entries.is_empty() && !new_term {
             if let Some(hard_state) = hard_state {
                 self.raw.mut_store().commit_later(hard_state);

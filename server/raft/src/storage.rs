@@ -24,7 +24,7 @@ impl<D: Disk> Log<D> {
 
 impl<D: Disk> Storage for Log<D> {
     fn initial_state(&self) -> Result<RaftState> {
-        Ok(RaftState { hard_state: self.hard_state.clone(), conf_state: self.conf_state.clone() })
+        Ok(RaftState { hard_state: self.hard_state, conf_state: self.conf_state.clone() })
     }
 
     fn entries(

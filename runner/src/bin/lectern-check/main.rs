@@ -8,7 +8,9 @@
 mod confine;
 
 #[cfg(target_os = "linux")]
-use confine::main;
+fn main() -> std::process::ExitCode {
+    confine::main()
+}
 
 #[cfg(not(target_os = "linux"))]
 fn main() -> std::process::ExitCode {
