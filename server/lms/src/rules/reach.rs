@@ -215,7 +215,7 @@ impl Permit {
                 Owner::Assignment => ids.extend([change.id(1).to_owned()]),
                 Owner::AssignmentPart => ids.extend([change.id(0).to_owned()]),
                 Owner::Question => {
-                    questions.extend(self.before(tx, change)?.into_iter().chain(change.after.map(Vec::from)))
+                    questions.extend(self.before(tx, change)?.into_iter().chain(change.after.map(Vec::from)));
                 }
                 Owner::Class => return require(false),
             }
