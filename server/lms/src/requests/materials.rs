@@ -261,12 +261,12 @@ pub(crate) fn released_after(
     since_ms: i64,
 ) -> StoreResult<Vec<(MaterialRecord, i64)>> {
     let modules = modules(view.store, &access.course)?;
-    let releases: BTreeMap<&str, i64> =
+    let module_times: BTreeMap<&str, i64> =
         modules.iter().filter_map(|module| Some((&*module.module_id, module.release_at_ms?))).collect();
     let (prefix, limit) = (key1(&access.course.course_id), limits::MATERIALS_PER_COURSE);
     let all = view.store.records(tables::Materials, &prefix, None, Order::Ascending, limit)?;
     let dated = all.into_iter().map(|(_, material)| {
-        let release_at_ms = material.release_at_ms.max(releases.get(&*material.module_id).copied());
+        let release_at_ms = material.release_at_ms.max(module_times.get(&*material.module_id).copied());
         let at_ms = material.created_at_ms.max(release_at_ms.unwrap_or(0));
         (material, at_ms)
     });
