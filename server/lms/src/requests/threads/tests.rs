@@ -80,7 +80,7 @@ fn only_asker_and_staff_see_private_thread() {
     assert_eq!(reply(&mut class, "bob", 1, "Me neither").unwrap_err(), "NOT_FOUND");
     assert_eq!(set_state(&mut class, "bob", 1, ThreadState::Resolved).unwrap_err(), "NOT_FOUND");
     assert_eq!(mark_as_read(&mut class, "bob", 1, 0).unwrap_err(), "NOT_FOUND");
-    assert_eq!(list(&class, "bob", false), []);
+    assert_eq!(list(&class, "bob", false), [0_u64; 0]);
     for who in ["ada", "tom", "ines", "root"] {
         assert_eq!(list(&class, who, false), [1], "{who}");
         assert_eq!(get(&class, who, 1).unwrap().messages.len(), 1, "{who}");
@@ -101,7 +101,7 @@ fn state_of_thread_is_updated_by_replies() {
     assert_eq!(reply(&mut class, "bob", 1, "Ah!").map(state), Ok(ThreadState::Answered));
     assert_eq!(reply(&mut class, "ada", 1, "But why?").map(state), Ok(ThreadState::Open));
     assert_eq!(set_state(&mut class, "ada", 1, ThreadState::Resolved), Ok(ThreadState::Resolved));
-    assert_eq!(list(&class, "tom", true), []);
+    assert_eq!(list(&class, "tom", true), [0_u64; 0]);
     assert_eq!(set_state(&mut class, "ines", 1, ThreadState::Open), Ok(ThreadState::Open));
     assert_eq!(set_state(&mut class, "ines", 1, ThreadState::Answered).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set_state(&mut class, "bob", 1, ThreadState::Resolved).unwrap_err(), "WRONG_ROLE");
