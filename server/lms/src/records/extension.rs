@@ -81,11 +81,12 @@ pub(crate) fn inherited(
     let Some(enrollment) = enrollment else { return Ok(OverrideSettings::default()) };
     let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
+    let mut later_ids: Vec<&String> = sections::ids(&enrollment).collect();
     for former in enrollment.former_sections.iter().rev() {
         // Dates that the staff set after the student moved always apply, even if those dates had already passed.
         let mut set_at_ms =
             assignment.dates_moved_at_ms.filter(|_| !former.keeps_dates).max(Some(assignment.created_at_ms));
-        for id in sections::ids(&enrollment) {
+        for &id in &later_ids {
             let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
             set_at_ms = set_at_ms.max(record.and_then(|record| record.dates_moved_at_ms));
         }
@@ -104,6 +105,9 @@ pub(crate) fn inherited(
         };
         if keeps_dates {
             current = OverrideSettings { due: theirs.due, lock: theirs.lock, ..current };
+            if former.keeps_dates {
+                later_ids = former.section_ids.iter().collect();
+            }
         }
     }
     Ok(current)

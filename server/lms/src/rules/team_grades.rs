@@ -9,6 +9,7 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Tx, View};
 use crate::records::{anonymous, grade, team};
+use crate::rules::settle::Cause;
 use crate::rules::{feedback, grading, settle};
 use crate::store::levels;
 use crate::store::refusal::Result;
@@ -56,6 +57,19 @@ impl TeamGrade<'_> {
         let theirs = grade::grade(&*tx.store, &self.assignment.assignment_id, user_id)?;
         let base_revision = theirs.as_ref().map_or(0, |it| it.revision);
         let mut request = v1::SetGradeRequest { base_revision, ..self.request.clone() };
+        let is_raise = shared.is_some_and(|shared| request.score >= shared.entered_score);
+        if let Some(other) = theirs.as_ref().filter(|it| is_raise && it.posted && it.attempt != request.attempt) {
+            let new = settle::derived(
+                &tx.view(),
+                &self.access.course,
+                self.assignment,
+                probe(tx, user_id, &request),
+                Cause::Grader,
+            )?;
+            if new.is_some_and(|new| grade::score(&new) < grade::score(other)) {
+                return Ok(None);
+            }
+        }
         let theirs = theirs.filter(|it| it.attempt == request.attempt);
         let both = shared.zip(theirs.as_ref());
         if let Some((shared, theirs)) = both {
@@ -71,23 +85,27 @@ impl TeamGrade<'_> {
             return Ok(theirs.map(|it| v1::SetGradeRequest { score: it.entered_score, ..request }));
         }
         if let Some(limit) = self.limit {
-            let probe = GradeRecord {
-                user_id: user_id.into(),
-                attempt: request.attempt,
-                late_waived: request.waive_late,
-                entered_score: request.score,
-                ..GradeRecord::default()
-            };
+            let probe = probe(tx, user_id, &request);
             let highest =
                 settle::score_before_deduction(&tx.view(), &self.access.course, self.assignment, &probe, limit)?;
             request.score = request.score.min(highest.unwrap_or(request.score));
         }
-        if let Some((_, theirs)) =
-            both.filter(|(shared, theirs)| theirs.posted && self.request.score >= shared.entered_score)
-        {
+        if let Some((_, theirs)) = both.filter(|(_, theirs)| is_raise && theirs.posted) {
             request.score = request.score.max(theirs.entered_score);
         }
         Ok(Some(request))
+    }
+}
+
+/// Returns enough of the grade that `request` would give a teammate to calculate its late deduction.
+fn probe(tx: &Tx<'_, '_>, user_id: &str, request: &v1::SetGradeRequest) -> GradeRecord {
+    GradeRecord {
+        user_id: user_id.into(),
+        grader_user_id: tx.actor.user_id().into(),
+        attempt: request.attempt,
+        late_waived: request.waive_late,
+        entered_score: request.score,
+        ..GradeRecord::default()
     }
 }
 

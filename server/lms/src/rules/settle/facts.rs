@@ -14,7 +14,7 @@ use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
 use crate::access::context::View;
 use crate::records::allowances::Book;
 use crate::records::assignment::{self, points_possible};
-use crate::records::checks::{checker, share};
+use crate::records::checks::{checker, of_attempt, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, written};
@@ -155,7 +155,12 @@ impl<'a> Facts<'a> {
             awaits_answers: false,
             recheck_at_ms: None,
         };
-        let checker = checker::of(store, assignment)?.filter(|checker| !checker.removed);
+        let mut checker = checker::of(store, assignment)?;
+        if checker.as_ref().is_some_and(|checker| checker.removed) {
+            // Removing the tests changes no score, so their results still apply until the student submits again.
+            let is_tested = of_attempt(store, &assignment.assignment_id, user_id, cell.attempts)?.is_some();
+            checker = checker.filter(|_| is_tested && rules.has_causes);
+        }
         let newest = checker.as_ref().map(|checker| checker::newest(store, checker)).transpose()?;
         let best_counts = newest.is_some_and(|version| checker::settings(&version).best_counts);
         let is_quiz = quiz::is_quiz(assignment);
@@ -351,6 +356,7 @@ impl<'a> Facts<'a> {
         let keep = quiz::read(store, self.assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default().keep();
         let prefix = key2(&self.assignment.assignment_id, user_id);
         let (mut unscored, last) = (Vec::new(), self.last_attempt());
+        let mut never_scored = Vec::new();
         for (_, taken) in store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)? {
             // Reopening a quiz attempt continues it as a new attempt. Skip the original once the new one has ended.
             if taken.reopened && taken.attempt < last {
@@ -365,18 +371,22 @@ impl<'a> Facts<'a> {
             }
             if written::unmarked_count(&taken) > 0 {
                 unscored.push(taken.attempt);
+                never_scored.extend((rules.has_causes && marking.marks.is_empty()).then_some(taken.attempt));
             }
         }
         if work.points_for_submitting {
             return Ok(());
         }
         if let Some(next) = unscored.into_iter().find(|number| keep != KeepScore::Latest || *number == last) {
-            let earlier = self.record().filter(|grade| Origin::of(grade) == Origin::Attempt).map(|grade| Given {
-                source: Source::Quiz,
-                attempt: grade.attempt,
-                raw: Raw::Points(grade.entered_score),
-                waived: grade.late_waived,
-            });
+            let earlier = self
+                .record()
+                .filter(|grade| Origin::of(grade) == Origin::Attempt && !never_scored.contains(&grade.attempt))
+                .map(|grade| Given {
+                    source: Source::Quiz,
+                    attempt: grade.attempt,
+                    raw: Raw::Points(grade.entered_score),
+                    waived: grade.late_waived,
+                });
             (work.selection, work.given) = (Selection::Chosen(next), work.given.or(earlier));
             self.awaits_answers = true;
             return Ok(());
