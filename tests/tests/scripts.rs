@@ -140,7 +140,7 @@ fn help_and_usage_errors_need_no_build() {
         ("demo", "--print-bin", 0, "/debug"),
         ("demo", "--tuor", 2, "--tuor"),
         ("cluster", "help", 0, "usage: scripts/cluster"),
-        ("cluster", "strat", 2, "strat"),
+        ("cluster", "begin", 2, "begin"),
     ] {
         let mut command = Command::new(script_path(name));
         command.arg(argument).env("CARGO_TARGET_DIR", target.path()).env("BASH_FUNC_cargo%%", "() { false; }");
