@@ -48,6 +48,9 @@ pub struct Work {
     /// The score, if it is frozen (exempt from recalculation). The allowance units spent on it, such as late days, stay
     /// spent.
     pub frozen: Option<Score>,
+    /// Whether units that a superseded attempt reserved are freed if the attempt that counts has no use for them. False
+    /// below feature level 11.
+    pub frees_unused_units: bool,
 }
 
 /// One submission.
@@ -211,6 +214,13 @@ fn spend_until(works: &[Work], bank: &Bank, end: Option<(i64, usize)>) -> Spendi
         };
         work.spend(&mut bank, units.saturating_sub(held[at]));
         held[at] = held[at].max(units);
+        if claim.is_none()
+            && work.frees_unused_units
+            && let Some(left) = work.rule.allowance().and_then(|name| bank.get_mut(name))
+        {
+            *left = left.saturating_add(held[at] - units);
+            held[at] = units;
+        }
     }
     Spending { outcomes, bank, held }
 }

@@ -151,6 +151,18 @@ impl Account {
         Some(balance.left.saturating_sub(late.map(|(.., units)| units).sum()))
     }
 
+    /// Returns the units of an allowance that beginning an assignment would cost, if it is a retake.
+    pub(crate) fn retake_cost(&self, assignment: &AssignmentRecord, allowance: &str) -> u32 {
+        let retake = assignment.settings.as_ref().and_then(|settings| settings.retake.as_ref());
+        retake.filter(|it| it.allowance == allowance && !self.has_taken(assignment)).map_or(0, |it| it.units)
+    }
+
+    /// Returns the units that can pay for lateness on an assignment. A retake pays for itself first.
+    pub(crate) fn left_for(&self, assignment: &AssignmentRecord, allowance: &str) -> Option<u32> {
+        let left = self.left(allowance, Some(assignment.number))?;
+        Some(left.saturating_sub(self.retake_cost(assignment, allowance)))
+    }
+
     /// Returns true if this retake has already been charged to the student's allowance.
     pub(crate) fn has_taken(&self, retake: &AssignmentRecord) -> bool {
         self.taken.contains(&retake.number)

@@ -63,6 +63,10 @@ pub(crate) fn open_work(
                 payer.units =
                     payer.units.map(|left| left.saturating_sub(spent.get(&key(user_id)).copied().unwrap_or(0)));
             }
+            let account = book.account(view.store, user_id)?;
+            let earlier = indexes.iter().take_while(|other| **other != index).map(|other| &ledger.assignments[*other]);
+            let for_retakes: u32 = earlier.map(|other| account.retake_cost(other, &rule.settings.allowance)).sum();
+            payers[0].units = payers[0].units.map(|left| left.saturating_sub(for_retakes));
             let shares = late_quote::quote(&rule, &payers, points_possible(assignment), late_ms).shares;
             for (share, user_id) in shares.iter().zip(&user_ids) {
                 *spent.entry(key(user_id)).or_default() += share.units;

@@ -40,7 +40,12 @@ pub(crate) fn payers(
     user_ids: &[String],
 ) -> StoreResult<Vec<LatePayer>> {
     let payer = |user_id: &String| {
-        let units = book.account(store, user_id)?.left(&rule.allowance, Some(assignment.number));
+        let account = book.account(store, user_id)?;
+        let units = if store.feature_level()? >= levels::TRUE_BALANCES {
+            account.left_for(assignment, &rule.allowance)
+        } else {
+            account.left(&rule.allowance, Some(assignment.number))
+        };
         Ok(LatePayer { student: Some(lookup::person(store, user_id)?), units })
     };
     user_ids.iter().map(payer).collect()
@@ -174,7 +179,7 @@ impl Terms {
             // Older clients don't know `late_terms`, and read only these two fields.
             mine.late_policy = late_rule::simple_policy(&rule.steps);
             mine.late_days_left = self.account.left(&rule.allowance, None);
-            let units = self.account.left(&rule.allowance, Some(record.number));
+            let units = self.account.left_for(record, &rule.allowance);
             all.push(LatePayer { student: Some(lookup::person(store, user_id)?), units });
             all.extend(payers(store, &self.book, record, &rule, &submitters(store, record, user_id)?[1..])?);
         }

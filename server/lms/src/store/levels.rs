@@ -61,6 +61,8 @@ pub const CHUNKS_BY_DIGEST: u32 = 9;
 /// From this level, groups and assignments can have late rules, courses can have allowances, and students can ask for
 /// extensions. Late days are counted in the course's time zone.
 pub const LATE_RULES: u32 = 10;
+/// From this level, the units that a student is shown are the units that late work can spend.
+pub const TRUE_BALANCES: u32 = 11;
 /// From this level, a checker has a fixed total, and instructors are notified when checks fail.
 pub const CHECKER_TOTALS: u32 = 10;
 /// From this level, an update keeps the settings that its sender doesn't know.

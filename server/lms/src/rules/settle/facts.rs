@@ -172,6 +172,7 @@ impl<'a> Facts<'a> {
             possible: points_possible(assignment),
             excused: cell.excused || audience::is_exempt(store, assignment, user_id)?,
             points_for_submitting: assignment.settings.as_ref().is_some_and(|it| it.points_for_submitting),
+            frees_unused_units: store.feature_level()? >= levels::TRUE_BALANCES,
             given: facts.given_score(store, user_id)?,
             ..Work::default()
         };
