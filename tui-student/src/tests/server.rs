@@ -103,11 +103,7 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Read(Read::FolderPaths(_, folder)) => Message::FolderPaths(Ok(vec![folder.join("sort.py")])),
         Effect::Read(Read::RemoteTests(..)) => Message::RemoteTests(result_for(mode, workbench::remote_run)),
         Effect::Read(Read::LocalTests(..)) => Message::LocalTests(result_for(mode, workbench::local_check)),
-        Effect::Read(Read::Grades(_, scores)) => Message::Grades(result_for(mode, grades).map(|mut it| {
-            it.what_if =
-                Some((scores.clone(), lectern_cli::what_if::calculate(&it.rows, &it.groups, &it.policy, scores)));
-            it
-        })),
+        Effect::Read(Read::Grades(_, scores)) => Message::Grades(result_for(mode, || grades_with(scores))),
         Effect::Read(Read::CourseGrade(_)) => Message::CourseGrade(result_for(mode, course_grade)),
         Effect::Read(Read::Regrades(_)) => Message::Regrades(result_for(mode, regrades)),
         Effect::OpenDraft { .. } => {
@@ -306,4 +302,11 @@ fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {
 pub fn browser_sign_in_response() -> v1::BeginSingleSignOnResponse {
     let url = format!("https://login.example.edu/authorize?client_id=lectern&state={}", "Zm9v".repeat(60));
     v1::BeginSingleSignOnResponse { url, provider_name: "Example University".into(), ..Default::default() }
+}
+
+/// Returns the grades, with the result of what-if scores.
+fn grades_with(scores: &lectern_cli::what_if::Scores) -> crate::model::Grades {
+    let grades = grades();
+    let projection = lectern_cli::what_if::calculate(&grades.rows, &grades.groups, &grades.policy, scores);
+    crate::model::Grades { what_if: Some((scores.clone(), projection)), ..grades }
 }

@@ -79,7 +79,9 @@ impl Program {
             && let Some(first) = own[0]
         {
             let is_numbered = |item: &Option<usize>| item.is_some_and(|at| self.catalog.assignments[at].is_numbered());
-            let may_follow = (is_numbered(&own[0]) && is_numbered(&result.items[0])) || self.has_partner(first, result);
+            let mut members = self.catalog.groups[self.catalog.assignments[first].group].all.iter();
+            let may_follow = (is_numbered(&own[0]) && is_numbered(&result.items[0]))
+                || members.any(|member| self.has_partner(*member, result));
             if !(self.is_lenient() && may_follow) {
                 return Err(ErrorKind::Unpaired(self.catalog.slug(first).into()).at(argument.span.clone()));
             }

@@ -212,9 +212,12 @@ impl CourseRules {
         let Some(plan) = self.plan.as_ref().filter(|_| marks.iter().any(Mark::is_excused)) else { return Vec::new() };
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
         let mut plan = plan.clone();
-        let [with, without] = [true, false].map(|keeps_excuses| {
+        let is_begun = |at: &usize| marks[*at].score > Some(0) || marks[*at].is_excused();
+        let begun: Vec<bool> =
+            self.program.catalog.groups.iter().map(|group| group.members.iter().any(is_begun)).collect();
+        let mut try_full_marks = |keeps_excuses: bool, only_begun: bool| {
             let full = assignments().map(|(mark, assignment)| Mark {
-                score: Some(assignment.possible),
+                score: Some(if only_begun && !begun[assignment.group] { 0 } else { assignment.possible }),
                 excused: mark.not_assigned || (keeps_excuses && mark.excused),
                 done: true,
                 late: false,
@@ -224,8 +227,12 @@ impl CourseRules {
             let evaluator = Evaluator::new(&self.program, &totals, Mode::Final);
             let score = self.score(&evaluator, &totals);
             (self.score.and(score.ok()), self.label(&evaluator, score).ok())
-        });
-        let is_met = with.0 >= without.0 && with.1 == without.1;
+        };
+        let best = try_full_marks(false, false);
+        // Optional work, such as retakes, must not be needed to make up for an excuse.
+        let rest_is_optional = try_full_marks(false, true) == best;
+        let excused = try_full_marks(true, rest_is_optional);
+        let is_met = excused.0 >= best.0 && excused.1 == best.1;
         assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
     }
 
