@@ -38,6 +38,7 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
     access.require_staff()?;
     let assignment = open_meeting(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
+    let has_guests = admits_guests(view.store, &access, &assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let prefix = key1(&access.course.course_id);
     let rows = (Table::Enrollments, &*prefix, Order::Ascending);
@@ -47,7 +48,7 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
         }
         let grade = grade::grade(view.store, &assignment.assignment_id, &student.user_id)?;
         let host = grade.as_ref().and_then(|grade| host_section(grade, &student));
-        let is_listed = (access.sees(&student) || host.is_some_and(|id| assists_in(&access, id)))
+        let is_listed = (access.sees(&student) || (has_guests && host.is_some_and(|id| assists_in(&access, id))))
             && section_id.as_deref().is_none_or(|id| sections::contains(&student, id) || host == Some(id))
             && audience::includes(view.store, &assignment, &student.user_id)?;
         is_listed.then(|| row(view.store, &assignment, &student)).transpose()

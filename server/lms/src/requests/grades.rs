@@ -16,6 +16,7 @@
 
 pub(crate) mod posting;
 
+use lectern_grading::Edition;
 use lectern_proto::internal::v1::{AssignmentRecord, Words};
 use lectern_proto::v1::{self, WorkflowState};
 use prost::Message;
@@ -129,7 +130,7 @@ fn not_assigned(view: &View<'_>, access: &CourseAccess, ledger: &Ledger) -> Resu
             columns.push(v1::GradebookColumn {
                 assignment_id: assignment.assignment_id.clone(),
                 slug: assignment.slug.clone(),
-                points_possible: points_possible(assignment),
+                points_possible: if ledger.edition == Edition::Level10 { points_possible(assignment) } else { 0 },
                 group_id: assignment::group_id(assignment).into(),
                 in_formula: true,
                 ..v1::GradebookColumn::default()

@@ -485,6 +485,10 @@ pub fn list_grade_changes(
     let prefix = key1(&access.course.course_id);
     let rows = (Table::BulkChanges, &*prefix, Order::Descending);
     let (changes, next_page_token) = paging::scan(view.store, rows, &page, |record: BulkChangeRecord| {
+        // Other people's changes cover other sections too.
+        if access.is_limited() && record.actor_user_id != view.actor.user_id() {
+            return Ok(None);
+        }
         Ok(Some(v1::PastGradeChange {
             actor: Some(lookup::person(view.store, &record.actor_user_id)?),
             change_id: record.change_id,

@@ -9,18 +9,19 @@ use lectern_proto::v1::{self, CheckScores, CheckerSettings, EventKind, Submissio
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment_settings::accepts_type;
-use crate::records::checks::{checker, total};
+use crate::records::checks::{self, checker, total};
+use crate::records::section_view::SectionView;
 use crate::records::{anonymous, assignment, file, rubric};
 use crate::requests::checks::{public_runs, reruns, runners};
 use crate::requests::uploads;
 use crate::rules::checks::leases::max_check_seconds;
-use crate::rules::checks::{approval, bundle, totals, trials, walk};
+use crate::rules::checks::{approval, bundle, storage, totals, trials, walk};
 use crate::rules::{audit, stored_files, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::levels::{CHECK_CONTRACTS, CHECKER_TOTALS, GIT_HISTORY, PREPARATION, PUBLIC_RUNS};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{Value, because, trail};
-use crate::store::{Store, StoreResult, lookup, tables, validate};
+use crate::store::{Store, StoreResult, lookup, paging, tables, validate};
 
 /// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.
 const MAX_TESTS_PER_CRITERION: usize = 200;
@@ -309,13 +310,39 @@ pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v
     let rerun = record.rerun.as_ref().filter(|_| access.is_instructor());
     Ok(v1::GetCheckerResponse {
         checker,
-        counts: Some(record.counts.unwrap_or_default()),
+        counts: Some(section_counts(view.store, &access, &assignment)?.or(record.counts).unwrap_or_default()),
         rerun: rerun.map(|rerun| reruns::to_proto(view.store, rerun)).transpose()?,
         runners: runners::active_process_count(view)?,
         paused_runners: runners::paused(view)?,
         trial: record.trial.clone(),
         has_trials,
     })
+}
+
+/// Counts the checks of a limited teaching assistant's students. Returns `None` if the caller sees all students.
+fn section_counts(
+    store: &dyn Store,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+) -> Result<Option<v1::CheckCounts>> {
+    let Some(sections) = SectionView::for_caller(store, access)? else { return Ok(None) };
+    let mut counts = v1::CheckCounts::default();
+    for user_id in sections.user_ids() {
+        paging::each(
+            store,
+            tables::CheckedAttempts,
+            &key2(&assignment.assignment_id, user_id),
+            usize::MAX,
+            |attempt| {
+                let state = checks::check(store, &attempt.check_id)?.unwrap_or_default().state();
+                if let Some(count) = storage::counter_for(&mut counts, state) {
+                    *count += 1;
+                }
+                Ok(())
+            },
+        )?;
+    }
+    Ok(Some(counts))
 }
 
 pub(super) fn to_proto(

@@ -219,7 +219,8 @@ fn enrollment(view: &View<'_>, enrollment: &EnrollmentRecord) -> Result<Record> 
 fn late_work(view: &View<'_>, request: ExtensionRequestRecord) -> Result<Option<Record>> {
     let user_id = view.actor.user_id();
     let is_member = request.member_user_ids.iter().any(|id| id == user_id);
-    if submission::user_of(request.submitter.as_ref()) != user_id && !is_member {
+    let is_requester = submission::user_of(request.submitter.as_ref()) == user_id;
+    if !is_requester && !is_member {
         return Ok(None);
     }
     let record = Record::new("late_work_request")
@@ -227,7 +228,7 @@ fn late_work(view: &View<'_>, request: ExtensionRequestRecord) -> Result<Option<
         .time("offered_at", request.offered_at_ms)
         .text("text", request.text)
         .text("comment", request.comment)
-        .text("reason", request.reason)
+        .text("reason", if is_requester { request.reason } else { String::new() })
         .files(file::file_refs(
             view.store,
             &[&request.file_ids, git_history::own_pack(request.git.as_ref())].concat(),

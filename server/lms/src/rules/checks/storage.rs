@@ -114,7 +114,7 @@ pub(crate) fn update_counts(
     })
 }
 
-fn counter_for(counts: &mut CheckCounts, state: CheckState) -> Option<&mut u32> {
+pub(crate) fn counter_for(counts: &mut CheckCounts, state: CheckState) -> Option<&mut u32> {
     match state {
         CheckState::Waiting => Some(&mut counts.waiting),
         CheckState::Running => Some(&mut counts.running),
