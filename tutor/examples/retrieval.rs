@@ -140,17 +140,22 @@ struct Reranker {
 impl Reranker {
     async fn find(url: &str, name: &str) -> Result<Reranker, String> {
         let client = Client::new(url, Limits::WARM.connect).map_err(|error| error.to_string())?;
-        let embedder = Embedder::find(&client, name).await?.ok_or_else(|| format!("Ollama does not have {name}"))?;
+        let embedder = Embedder::find(&client, name)
+            .await
+            .map_err(|error| error.to_string())?
+            .ok_or_else(|| format!("Ollama does not have {name}"))?;
         Ok(Reranker { embedder, vectors: HashMap::new() })
     }
 
     async fn similarities(&mut self, query: &str, passages: &[Passage]) -> Result<Vec<f32>, String> {
-        let query = self.embedder.embed(&[query.into()]).await?.concat();
+        let query = self.embedder.embed(&[query.into()]).await.map_err(|error| error.to_string())?.concat();
         let mut scores = Vec::new();
         for passage in passages {
             let vectors = match self.vectors.entry(passage.ordinal) {
                 Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(new) => new.insert(self.embedder.embed(&pieces(passage)).await?),
+                Entry::Vacant(new) => {
+                    new.insert(self.embedder.embed(&pieces(passage)).await.map_err(|error| error.to_string())?)
+                }
             };
             scores.push(similarity(&query, vectors).ok_or("the model's vectors differ in length")?);
         }
