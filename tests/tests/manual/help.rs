@@ -121,7 +121,8 @@ impl Page<'_> {
     fn add(&mut self, path: &[&str], help: &Help) {
         for paragraph in help.about.split("\n\n") {
             let is_laid_out = paragraph.lines().any(|line| line.starts_with(' '));
-            self.text += &if is_laid_out { code_block(paragraph) } else { format!("\n{}\n", escape(paragraph)) };
+            let block = if is_laid_out { code_block(paragraph) } else { format!("\n{}\n", escape(paragraph)) };
+            self.text += &block;
         }
         self.text += &code_block(&help.usage);
         let links = help.commands.iter().map(|Entry { name, meaning }| {
