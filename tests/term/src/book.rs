@@ -25,6 +25,8 @@ pub(crate) struct Cell {
 pub(crate) enum Origin {
     Typed,
     Rubric,
+    /// A total that a person typed over rubric scores.
+    TypedTotal,
     Tests,
     /// A quiz, or the points for submitting.
     Automatic,
@@ -86,6 +88,7 @@ impl Grade {
             GradeRecord { automatic: true, attempt: 0, .. } => Origin::Missing,
             GradeRecord { automatic: true, .. } => Origin::Automatic,
             GradeRecord { by_rubric: true, typed_total: false, .. } => Origin::Rubric,
+            GradeRecord { by_rubric: true, .. } => Origin::TypedTotal,
             GradeRecord { check_in: Some(_), .. } => Origin::Attendance,
             _ if record.grader_user_id.is_empty()
                 && (record.adjusted_by_user_id.is_empty() || record.restored_revision.is_some()) =>

@@ -5,10 +5,10 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{EnrollmentState, EnrollmentType, change_grades_request::What, grade_rule::How};
 
 use super::{Check, Event, Judge};
-use crate::book::Cell;
+use crate::book::{Cell, Origin};
 use crate::class::{HOUR_MS, INSTRUCTOR, LATECOMER, Name, SECTIONS};
 use crate::client;
-use crate::term::Term;
+use crate::term::{Term, username};
 
 pub(super) const CHECKS: &[Check] = &[
     Check::effect(50, "leaving and returning", leaving),
@@ -101,7 +101,18 @@ fn joining(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     for cell in joined.work_of(user) {
         judge.expect(joined.grade(cell).is_none(), "scored", (cell, joined.grade(cell)));
         if cell.assignment == "meeting" && joined.settings("meeting")?.due_at_ms.is_none() {
-            judge.expect(joined.grade(Cell { user: "ada", ..cell }).is_none(), "an earlier meeting counts", cell);
+            // `roster excuse` finds such a meeting by the times of its marks.
+            let rows = read!(joined, INSTRUCTOR, list_attendance { assignment: cell.assignment })?.rows;
+            let is_marked = |row: &&lectern_proto::v1::AttendanceRow| {
+                client::cell(cell.assignment, username(row.student.as_ref()))
+                    .and_then(|it| joined.grade(it))
+                    .is_some_and(|it| it.origin == Origin::Attendance)
+            };
+            let is_dated =
+                rows.iter().filter(is_marked).all(|row| row.marked_at_ms.is_some_and(|at_ms| at_ms < joined.now_ms));
+            let holds =
+                judge.except(is_dated, "work from before a student joined counts until `roster excuse` excuses it");
+            judge.expect(holds, "an earlier meeting has no date", cell);
         }
     }
     Some(())

@@ -40,7 +40,10 @@ fn student(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             &shown.score.map(|it| (it, shown.posted, shown.frozen)),
         );
         let own = mine.grades.iter().find(|it| it.assignment_slug == column.slug);
-        judge.equal("assigned", cell, &own.is_none(), &shown.not_assigned);
+        let is_unposted = own.is_none() && stored.is_some_and(|it| !it.posted);
+        let agrees = own.is_none() == shown.not_assigned
+            || judge.except(is_unposted, "a student sees another section's work once their score for it is posted");
+        judge.expect(agrees, "assigned", cell);
         let Some(own) = own else { continue };
         let steps = explained.iter().find(|it| it.assignment_slug == column.slug).map_or(&[][..], |it| &it.steps);
         let step = |kind| steps.iter().filter(move |it| it.kind() == kind).map(|it| it.points);
@@ -124,7 +127,12 @@ fn assignment(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         );
         if let Some(grade) = row.grade.filter(|it| !it.marks.is_empty() && !it.automatic && !it.frozen) {
             let sum = grade.marks.iter().map(|it| it.points).sum::<i64>() + grade.adjustment;
-            judge.equal("rubric", cell, &grade.entered_score, &sum.max(0));
+            judge.equal(
+                "rubric",
+                cell,
+                &grade.entered_score,
+                &sum.clamp(0, grade.entered_score.max(2 * grade.points_possible)),
+            );
         }
     }
     for row in read!(term, who, list_attendance { assignment }).unwrap_or_default().rows {

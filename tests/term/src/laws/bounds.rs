@@ -52,9 +52,14 @@ fn with_full_marks(term: &Term, user: Name) -> Option<(Term, Vec<Cell>)> {
     Some((work.iter().try_fold(term.clone(), |term, cell| term.scored(*cell, 100, true))?, work))
 }
 
+/// Removes a final grade that was set by hand.
+fn calculated(term: &Term, user: Name) -> Term {
+    term.with(command!(SetFinalGrade { user, reason: "calculated" })).unwrap_or_else(|| term.clone())
+}
+
 fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let user = event.student(judge)?;
-    let (term, work) = with_full_marks(&event.after, user)?;
+    let (term, work) = with_full_marks(&calculated(&event.after, user), user)?;
     let full = term.total(user)?;
     let kind = term.policy().columns.first().map_or("no columns".into(), |it| it.name.clone());
     for Cell { assignment, .. } in work {
@@ -74,8 +79,7 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
 fn pass_fail(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let user = event.student(judge)?;
-    let calculated =
-        event.after.with(command!(SetFinalGrade { user, reason: "calculated" })).unwrap_or_else(|| event.after.clone());
+    let calculated = calculated(&event.after, user);
     let (full, _) = with_full_marks(&calculated, user)?;
     let failed_exam = full.scored(Cell { assignment: "final", user }, 39, true);
     for term in [calculated, full].into_iter().chain(failed_exam) {

@@ -61,7 +61,8 @@ fn has_consent(event: &Event<'_>, judge: &mut Judge<'_>, change: Difference) -> 
 fn is_new_attempt(event: &Event<'_>, change: Difference) -> bool {
     // The tests of a new attempt finish later, or when a stopped checker resumes.
     let delivers = matches!(event.step.body, Body::ReportCheck(_)) || event.step.fields["stopped"] == false;
-    let is_result = delivers && change.new.map(|it| it.attempt) > change.old.map(|it| it.attempt);
+    let is_first_result = change.old.is_some_and(|it| it.origin == Origin::Automatic);
+    let is_result = delivers && (is_first_result || change.new.map(|it| it.attempt) > change.old.map(|it| it.attempt));
     is_result || event.after.attempts(change.cell).len() > event.unsettled.attempts(change.cell).len()
 }
 

@@ -36,6 +36,12 @@ fn recalculating(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         judge.expect(true, "", ());
         return None;
     };
+    let is_hidden = event.after.differences(&fresh).iter().any(|it| {
+        it.old.is_some_and(|old| old.frozen && !old.posted) && event.before.grade(it.cell).is_some_and(|old| old.frozen)
+    });
+    if judge.except(is_hidden, "recalculating thaws a frozen grade that is no longer posted") {
+        return None;
+    }
     let kind = if event.was_busy { "overtaken jobs" } else { event.step.name() };
     judge.same_scores(kind, &event.after, &fresh);
     let unmarked = event
@@ -63,11 +69,13 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
 
     (attempt > 0 || team.len() == 1).then_some(())?;
+    // Former teammates may have gone on with other work.
+    team.iter()
+        .all(|user| client::counted(before, Cell { assignment, user }) == client::counted(before, cell))
+        .then_some(())?;
     let students: Vec<_> = team.iter().map(|&user| message!(StudentFeedback { user, attempt, score })).collect();
     compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students })));
-    if let Some(&user) = team.iter().find(|it| {
-        **it != user && client::counted(before, Cell { assignment, user: it }) == client::counted(before, cell)
-    }) {
+    if let Some(&user) = team.iter().find(|it| **it != user) {
         compare("teammate", before.after(step.who, command!(SetGrade { assignment, user, attempt, score })));
     }
     (attempt == client::counted(before, cell) && old.is_none_or(|it| it.attempt == attempt)).then_some(())?;
@@ -95,7 +103,10 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         .then_some(())?;
     let asked = before.after(user, command!(RequestRegrade { assignment, body: "Please." }))?;
     let number = read!(asked, user, list_regrades {})?.regrades.first()?.number;
-    compare("regrade", asked.with(command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score })))
+    compare(
+        "regrade",
+        asked.after(step.who, command!(DecideRegrade { number, grant: true, body: "Yes.", entered_score: score })),
+    )
 }
 
 fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -118,6 +129,11 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         submitted_at_ms: before.now_ms,
         reason: "by mail"
     }))?;
+    let is_pinned = client::counted(after, cell) < client::counted(&other, cell)
+        && after.teammates(user).iter().any(|user| before.grade(Cell { assignment, user }).is_some_and(|it| it.posted));
+    if judge.except(is_pinned, "once a grade is posted, a new attempt counts only if the staff enter or choose it") {
+        return None;
+    }
     judge.same_scores(
         if delay_ms == 0 { "staff" } else { "staff, later" },
         &graded(&after.later(delay_ms))?,
@@ -202,6 +218,21 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let second = event.step;
     (fact(first)? != fact(second)?).then_some(())?;
     start.differences(&event.after).first()?;
+    let mut names = [first.name(), second.name()];
+    names.sort_unstable();
+    let is_same_work = first.assignment() == second.assignment();
+    if judge.except(
+        names[0] == "report_check" && names[1].starts_with("submit"),
+        "an earlier attempt's result is shown only until the tests of the new one have run",
+    ) || judge.except(
+        is_same_work
+            && names.contains(&"set_rubric")
+            && [fact(first)?.0, fact(second)?.0].contains(&"work")
+            && !names.contains(&"set_marks"),
+        "an edited rubric rescores the totals and attempts that it finds",
+    ) {
+        return None;
+    }
     // Both orders are played at one instant, so that the submission times are equal.
     let one = start.after_step(first)?.after_step(second)?.thawed()?;
     let other = start.after_step(second)?.after_step(first)?.thawed()?;
@@ -221,19 +252,21 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 })
                 .collect::<Vec<_>>()
         };
-        let seen = |term: &Term| {
-            term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::Rubric)).map(|it| it.attempt)
+        let seen = |term: &Term, user| {
+            term.grade(Cell { user, ..cell })
+                .filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric))
+                .map(|it| it.attempt)
         };
         if judge.except(
             receipts(&one) != receipts(&other),
             "a receipt keeps the team, the due date and the acceptance of its time",
-        ) || judge.except(seen(&one) != seen(&other), "a grader scores the attempt that counted at the time")
-        {
+        ) || judge.except(
+            one.teammates(cell.user).into_iter().any(|user| seen(&one, user) != seen(&other, user)),
+            "a grader scores the attempt that counted at the time",
+        ) {
             return None;
         }
     }
-    let mut names = [first.name(), second.name()];
-    names.sort_unstable();
     judge.same_scores(&names.join(" and "), &one, &other);
     Some(())
 }

@@ -69,6 +69,20 @@ fn sums(term: &Term, user: Name) -> Option<BTreeMap<String, Option<i64>>> {
 
 fn unrelated(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (kind, changed) = change(&event.after, judge)?;
+    let is_in_points = changed.policy().results.iter().any(|it| it.condition.starts_with("points"));
+    if judge
+        .except(kind == "assignment" && is_in_points, "a scheme in points has no current grade while any work is open")
+    {
+        let [old, new] = [&event.after, &changed].map(|term| {
+            term.gradebook()
+                .rows
+                .iter()
+                .map(|row| row.total.clone().map(|it| (it.r#final, it.final_level)))
+                .collect::<Vec<_>>()
+        });
+        judge.equal("final grades", kind, &old, &new);
+        return Some(());
+    }
     judge.same_scores(kind, &event.after, &changed);
     // Saving the policy for another reason must not bind its formulas anew.
     judge.same_scores(

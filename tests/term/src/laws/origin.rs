@@ -113,6 +113,12 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             "a rubric's total follows an edited rubric, and the criteria that only the tests scored",
         )
         || judge.except(
+            old.origin == Origin::TypedTotal
+                && new.is_some_and(|new| new.origin == old.origin)
+                && (cause == "set_rubric" || old.frozen),
+            "a total typed over rubric scores is an adjustment, and follows an edited rubric",
+        )
+        || judge.except(
             route == "curve" && old.origin == Origin::Missing,
             "a score that a rule gave for missing work ends when the work is no longer missing",
         )

@@ -14,10 +14,9 @@ use crate::term::{response, username};
 use crate::{client, json};
 
 pub(super) const CHECKS: &[Check] = &[
-    Check::always(100, "a change of rules", rule_change),
+    Check::always(100, "a change of rules, or a rerun of the tests", rule_change),
     Check::effect(100, "a bulk change or an import", bulk_change),
     Check::effect(100, "uploaded feedback", feedback),
-    Check::effect(100, "a rerun of the tests", rerun),
     Check::effect(100, "an extension for an outage", outage),
 ];
 
@@ -155,26 +154,6 @@ fn compare_rows(event: &Event<'_>, judge: &mut Judge<'_>, listed: &[(Cell, Optio
                 .except(event.after.is_anonymous(change.cell.assignment), "anonymous work appears only in the counts");
         judge.expect(is_shown, &format!("{route}, unlisted score"), change);
     }
-}
-
-fn rerun(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
-    let Body::RerunChecks(request) = &event.sent else { return None };
-    let state = read!(event.before, INSTRUCTOR, get_checker { assignment: &request.assignment })?;
-    let shown = state.rerun.filter(|_| request.action() == v1::RerunAction::Apply)?;
-    let checker = state.checker?;
-    if judge.except(
-        checker.settings?.scores() == v1::CheckScores::Shown || checker.blocked_by_rubric,
-        "tests that give no grades count their own results",
-    ) {
-        return None;
-    }
-    let changes: Vec<_> = effects(event)
-        .into_iter()
-        .filter(|it| it.changes_score() && it.cell.assignment == request.assignment)
-        .collect();
-    let down = changes.iter().filter(|it| it.new.map(|new| new.score) < it.old.map(|old| old.score)).count();
-    judge.equal("up and down", &changes, &[shown.up as usize, shown.down as usize], &[changes.len() - down, down]);
-    Some(())
 }
 
 fn outage(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {

@@ -110,6 +110,12 @@ fn stays_within_reach(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, after
                 "a meeting admits guests from other sections",
             )
             || judge.except(
+                matches!(step.body, Body::RequestTime(_))
+                    && step.assignment().is_some_and(|it| after.is_team_work(it))
+                    && after.teammates(user).contains(who),
+                "every member pays for a team's automatic extension",
+            )
+            || judge.except(
                 is_team_effect(before, after, user, &tables)
                     && (&before.teammates(user) | &after.teammates(user)).into_iter().any(is_within),
                 "a team shares its work, dates and score, even across sections",

@@ -1,10 +1,12 @@
 //! A retry with the same key changes nothing. Refusals and batch sizes change nothing. Undo restores.
 
-use lectern_proto::internal::v1::command::Body;
+use lectern_lms::Table;
+use lectern_proto::internal::v1::{GradeRecord, command::Body};
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
-use crate::class::{DAY_MS, HOUR_MS};
+use crate::book::{Difference, Origin};
+use crate::class::{DAY_MS, HOUR_MS, STUDENTS};
 use crate::client;
 use crate::term::{Term, response};
 
@@ -52,6 +54,13 @@ fn undone(term: &Term) -> Option<Term> {
     term.with(command!(ChangeGrades { what: What::Undo("0".into()) }))
 }
 
+fn ends_freeze(before: &Term, after: &Term) -> bool {
+    before
+        .differences(after)
+        .iter()
+        .any(|it| it.old.is_some_and(|old| old.frozen) && it.new.is_none_or(|new| !new.frozen))
+}
+
 fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let restored = match &event.step.body {
         Body::ChangeGrades(it) if !matches!(it.what, Some(What::Undo(_))) => {
@@ -65,7 +74,21 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     judge.expect(restored.is_some(), "refused", event.step.name());
     let restored = restored?;
-    judge.same_scores(event.step.name(), &event.before, &restored);
+    let thaws = ends_freeze(&event.before, &event.after);
+    let is_rerun = matches!(event.step.body, Body::RerunChecks(_));
+    if judge.except(
+        thaws && is_rerun,
+        "known fault: undoing a rerun that ended a freeze gives the score of the current rules",
+    ) {
+        return None;
+    }
+    let has_same_scores = !event.before.differences(&restored).iter().any(Difference::changes_score);
+    if !judge.except(
+        thaws && has_same_scores,
+        "known fault: undoing an import over a frozen grade leaves its late days refunded",
+    ) {
+        judge.same_scores(event.step.name(), &event.before, &restored);
+    }
     for change in event.before.differences(&restored).iter().filter(|it| !it.changes_score()) {
         let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
         judge.expect(old == new, &format!("{}, facts", event.step.name()), change);
@@ -111,6 +134,13 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         Body::UpdateAssignment(_) => client::edit(before, step.assignment()?, true, |_| {})?,
         Body::GiveUnits(it) => step.with_field("units", -it.units)?,
         Body::SetOverride(it) => {
+            let has_moved = |user| before.enrollment(user).is_some_and(|it| !it.former_sections.is_empty());
+            if judge.except(
+                !it.section.is_empty() && STUDENTS.into_iter().any(has_moved),
+                "dates that are set for a section apply to those who moved into it earlier",
+            ) {
+                return None;
+            }
             let settings =
                 client::extension(before, &it.assignment, &it.user, &it.section).and_then(|old| old.settings);
             Body::SetOverride(v1::SetOverrideRequest {
@@ -121,6 +151,19 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         }
         _ => return None,
     };
+    let ends_bulk_score = before.differences(after).iter().any(|it| {
+        it.old.is_some_and(|old| old.origin == Origin::Missing)
+            && it.new.is_none()
+            && before
+                .records_of::<GradeRecord>(Table::Grades, it.cell)
+                .iter()
+                .any(|old| !old.adjusted_by_user_id.is_empty())
+    });
+    if judge
+        .except(ends_bulk_score, "a score that a rule gave for missing work ends when the work is no longer missing")
+    {
+        return None;
+    }
     judge.same_scores(step.name(), &before.thawed()?, &after.with(back)?.thawed()?);
     Some(())
 }

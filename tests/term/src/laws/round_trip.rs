@@ -4,6 +4,7 @@ use lectern_grading::points;
 use lectern_proto::v1::{self, change_grades_request::What};
 
 use super::{Check, Event, Judge};
+use crate::book::Origin;
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA};
 use crate::client;
 use crate::term::{Term, username};
@@ -64,6 +65,12 @@ fn scores(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 fn settings(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let term = &event.after;
     let assignment = event.assignment(judge)?;
+    let is_excessive = term.book().grades.iter().any(|(cell, it)| {
+        cell.assignment == assignment && it.origin == Origin::TypedTotal && it.entered > 2 * it.possible
+    });
+    if judge.except(is_excessive, "saving a rubric limits its totals to twice the points") {
+        return None;
+    }
     let first = judge.dice.below(7);
     let body = (first..7).find_map(|kind| unedited(term, assignment, kind))?;
     judge.same_scores(crate::json::name(&body), term, &term.with(body)?);

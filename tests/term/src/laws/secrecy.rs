@@ -36,6 +36,10 @@ fn compare(event: &Event<'_>, judge: &mut Judge<'_>, who: Name, terms: [&Term; 2
 
 fn is_excepted(judge: &mut Judge<'_>, path: &str) -> bool {
     judge.except(path.ends_with(".used_bytes"), "all staff see how much of the course's storage is used")
+        || judge.except(
+            path.ends_with(".waits_for_marking"),
+            "a student sees that an essay has been read, without its score",
+        )
 }
 
 /// Returns the student whose work, scores or dates the step is about.
@@ -86,11 +90,32 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     );
     let assignment = step.assignment().filter(|_| is_grading)?;
     let user = event.student(judge)?;
+    let changes = before.differences(after);
+    let waives = changes.iter().any(|it| {
+        it.old.is_some_and(|old| old.waived) != it.new.is_some_and(|new| new.waived)
+            || it.new.is_some_and(|new| new.waived)
+    });
+    let is_retake = after.settings(assignment)?.retake.is_some() && pays_lateness_with_tokens(after);
+    let balances = |term: &Term| read!(term, INSTRUCTOR, list_allowances {});
+    if judge.except(
+        (waives || is_retake)
+            && (balances(before) != balances(after)
+                || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()),
+        "a waiver or a retake changes the units for late work at once, because the late warning must be true",
+    ) {
+        return None;
+    }
     let is_hidden = |user: &Name| {
         [before, after].iter().all(|term| term.grade(Cell { assignment, user }).is_none_or(|it| !it.posted))
     };
     (after.teammates(user).iter().all(is_hidden) && !shows_quiz_scores(after, assignment))
         .then(|| compare(event, judge, user, [before, after], |_| true))
+}
+
+fn pays_lateness_with_tokens(term: &Term) -> bool {
+    let groups = term.groups().into_iter().map(|it| it.settings?.late_rule);
+    let own = term.book().assignments.values().map(|it| it.settings.as_ref()?.late_rule.clone());
+    groups.chain(own).chain([term.policy().late_rule]).flatten().any(|rule| rule.allowance == "tokens")
 }
 
 fn shows_quiz_scores(term: &Term, assignment: Name) -> bool {
@@ -161,6 +186,12 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         Body::Submit(_) | Body::SetGrade(_) | Body::SetMarks(_) | Body::GiveFeedback(_) | Body::ChooseAttempt(_)
     )
     .then_some(())?;
+    let moves_late_days =
+        event.before.differences(&event.after).iter().any(|it| Some(it.cell.assignment) != event.step.assignment());
+    if judge.except(moves_late_days, "late days that anonymous work takes or frees change the deductions of other work")
+    {
+        return None;
+    }
     compare(event, judge, TA, [&event.before, &event.after], |name| NAMED.contains(&name));
     Some(())
 }
