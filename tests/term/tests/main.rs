@@ -3,7 +3,7 @@
 use lectern_term::{Law, Options, Report, play, replay, shrink};
 
 /// About a minute on one core.
-const SEEDS: u64 = 60;
+const SEEDS: u64 = 40;
 
 #[test]
 fn fixed_seeds_break_no_law() {

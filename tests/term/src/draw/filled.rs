@@ -103,7 +103,6 @@ impl Author {
             ("asked_of", _) => json!(AskedOf::Tutor as i32),
             ("answers", _) => json!(1),
             ("message", Kind::Uint32) => json!(2),
-            ("withdraw", _) => return None,
             ("course", Kind::String) => json!(COURSE),
             ("assignment", Kind::String) => json!(self.focus.assignment),
             ("user", Kind::String) => json!(self.dice.pick(&[NAME, self.focus.user])),
@@ -127,8 +126,8 @@ impl Author {
             ("items", Kind::Uint32) => json!(4),
             ("number", Kind::Uint64) => json!(last_key(Table::Threads)?.last()?),
             (
-                "page_token" | "citations" | "published_thread" | "style" | "sections" | "users" | "criterion"
-                | "topic" | "rights" | "from_provider" | "with_work",
+                "page_token" | "withdraw" | "citations" | "published_thread" | "style" | "sections" | "users"
+                | "criterion" | "topic" | "rights" | "from_provider" | "with_work",
                 _,
             )
             | ("answer", Kind::String) => return None,

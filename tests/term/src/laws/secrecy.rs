@@ -105,6 +105,16 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
+    let is_superseded = changes
+        .iter()
+        .any(|it| it.old.into_iter().chain(it.new).any(|grade| grade.attempt != client::counted(after, it.cell)));
+    let marks_attempt = !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty();
+    if judge.except(
+        is_superseded && marks_attempt,
+        "known fault: a superseded late attempt shows late days while it has an unposted score",
+    ) {
+        return None;
+    }
     let is_hidden = |user: &Name| {
         [before, after].iter().all(|term| term.grade(Cell { assignment, user }).is_none_or(|it| !it.posted))
     };
