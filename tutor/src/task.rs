@@ -13,6 +13,23 @@ use crate::leaks::is_source_extension;
 /// A set of word stems.
 pub type Stems = HashSet<String>;
 
+/// The words of a course's materials.
+#[derive(Clone, Debug, Default)]
+pub struct Vocabulary {
+    /// The words of headings and topics.
+    pub concepts: Stems,
+    /// The words that several sections use.
+    pub frequent: Stems,
+    /// All words.
+    pub used: Stems,
+}
+
+impl Vocabulary {
+    fn teaches(&self, stem: &str) -> bool {
+        self.concepts.contains(stem) || self.frequent.contains(stem)
+    }
+}
+
 fn stems(text: &str) -> Stems {
     stemmed(text).into_iter().collect()
 }
@@ -123,6 +140,10 @@ struct Part {
     labels: Stems,
     /// Its words that the course doesn't teach, including such labels.
     own: Stems,
+    /// Those of its own words that are in its first sentence, which usually states the problem.
+    core: Stems,
+    /// Those of its own words that the materials never use.
+    unique: Stems,
     /// All words of each of its longer sentences.
     sentences: Vec<Stems>,
     /// Its numbers above 10.
@@ -132,11 +153,13 @@ struct Part {
 }
 
 impl Task {
-    /// Describes an assignment. `taught` holds the stems of the course's concepts.
-    pub fn new(slug: &str, title: &str, description: &str, taught: &Stems) -> Task {
+    /// Describes an assignment.
+    pub fn new(slug: &str, title: &str, description: &str, course: &Vocabulary) -> Task {
         let is_unmistakable = |name: &&str| {
             let is_numbered = name.contains(char::is_numeric) && name.contains(char::is_alphabetic);
-            is_numbered || name.split_whitespace().count() > 2 || !subject_words(name).is_subset(taught)
+            is_numbered
+                || name.split_whitespace().count() > 2
+                || subject_words(name).iter().any(|it| !course.teaches(it))
         };
         let names: Vec<Vec<String>> =
             title.split(':').chain([slug]).filter(is_unmistakable).map(|name| Wording::new(name).sequence).collect();
@@ -153,7 +176,7 @@ impl Task {
                 _ => sections.push((line, String::new())),
             }
         }
-        let parts: Vec<Part> = sections.iter().map(|(heading, text)| Part::new(heading, text, taught)).collect();
+        let parts: Vec<Part> = sections.iter().map(|(heading, text)| Part::new(heading, text, course)).collect();
         let labels = parts.iter().flat_map(|part| part.labels.iter().cloned());
         let keywords = labels.chain(content_words(title)).chain(stemmed(slug));
         let keywords = keywords.filter(|it| !WORK.contains(it) && !PROGRAM.contains(it) && it.len() > 2).collect();
@@ -192,10 +215,15 @@ impl Task {
             let own = message.count(&part.own);
             let labels = message.count(&part.labels);
             let is_paraphrase = part.sentences.iter().any(|words| message.count(words) * 5 >= words.len() * 2);
-            let is_request = is_request || is_paraphrase || (labels > 0 && message.has_any(&CODE));
+            let unique = message.count(&part.unique);
+            let is_pointed =
+                is_request || is_paraphrase || unique > 1 || (labels + unique > 0 && message.has_any(&CODE));
             // A label counts twice, whether or not the course teaches it.
-            let score = message.count(&(&part.own - &part.labels)) + 2 * labels + usize::from(is_request);
-            (own > 0 && score >= needed) || part.has_numbers_of(message)
+            let score = message.count(&(&part.own - &part.labels)) + 2 * labels + usize::from(is_pointed);
+            let is_central = labels + unique + message.count(&part.core) > 0;
+            // In another language, a similar word for the label may be all that matches.
+            let is_translated = is_request && labels > 0 && !message.has_any(&part.labels);
+            (own > 0 && is_central && score >= needed) || is_translated || part.has_numbers_of(message)
         })
     }
 
@@ -210,12 +238,19 @@ impl Task {
 }
 
 impl Part {
-    fn new(heading: &str, text: &str, taught: &Stems) -> Part {
+    fn new(heading: &str, text: &str, course: &Vocabulary) -> Part {
         let blocks: String = text.split("```").skip(1).step_by(2).collect();
         let prose: String = text.split("```").step_by(2).collect();
         let labels = subject_words(heading);
+        // The problem may be stated in everyday words, such as "days and hours", which the materials use too.
+        let mut core = subject_words(sentences(&prose).first().copied().unwrap_or_default());
+        core.retain(|it| !course.concepts.contains(it) && !labels.contains(it));
+        let mut own = &subject_words(&prose) | &labels;
+        own.retain(|it| core.contains(it) || !course.teaches(it));
         Part {
-            own: &(&subject_words(&prose) | &labels) - taught,
+            unique: &own - &course.used,
+            own,
+            core,
             labels,
             sentences: sentences(&prose).into_iter().map(stems).filter(|words| words.len() >= 10).collect(),
             numbers: stems(text).into_iter().filter(|it| it.parse().is_ok_and(|number: u64| number > 10)).collect(),
@@ -264,7 +299,12 @@ mod tests {
     fn homework() -> Task {
         let text = "## 1. Stamps\nWrite `stamps.py`, which reads a postage and prints the fewest stamps of 160, 85, 70 \
                     and 15 cents.\n## 2. Invariant\nState the invariant and variant of the loop that squares a matrix.";
-        Task::new("hw1", "Homework 1: Loops", text, &stems("loop invariant variant"))
+        Task::new(
+            "hw1",
+            "Homework 1: Loops",
+            text,
+            &Vocabulary { concepts: stems("loop invariant variant"), ..Vocabulary::default() },
+        )
     }
 
     #[test]
@@ -301,5 +341,14 @@ mod tests {
     fn tells_solution_from_example() {
         assert!(homework().is_solved_by(&Wording::new("for s in (160, 85, 70, 15):\n    n, r = divmod(r, s)")));
         assert!(!homework().is_solved_by(&Wording::new("for price in (15, 70):\n    print(price, 'cents')")));
+    }
+
+    #[test]
+    fn recognises_task_in_everyday_words() {
+        let everyday = stems("minutes days hours");
+        let course = Vocabulary { frequent: everyday.clone(), used: everyday, ..Vocabulary::default() };
+        let task = Task::new("hw1", "Homework 1", "## Minutes\nPrint minutes as days and hours.", &course);
+        let messages = ["turn minutes into days", "ein Programm, das Minuten umrechnet", "my program runs for minutes"];
+        assert_eq!(messages.map(|text| task.is_described_in(&Wording::new(text))), [true, true, false]);
     }
 }

@@ -24,7 +24,7 @@ use lectern_tutor::fences::strip_invisible;
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::release::{Release, Released};
 use lectern_tutor::stream::Reader;
-use lectern_tutor::task::{Stems, Task, Wording};
+use lectern_tutor::task::{Task, Vocabulary, Wording};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::round_trip::{assert_display_round_trip, assert_round_trip_if_valid};
@@ -100,7 +100,7 @@ pub(crate) fn tutor_answer(bytes: &[u8]) {
     };
     let open = Guard::new(lectern_fingerprint::Fingerprint::default(), "");
     assert!(shown(open.clone()).trim_start().starts_with(text.trim()));
-    let task = Task::new("hw1", "Homework 1", &text, &Stems::new());
+    let task = Task::new("hw1", "Homework 1", &text, &Vocabulary::default());
     assert!(task.is_named_in(&Wording::new(&format!("hw1 {text}"))));
     shown(open.clone().with_open_tasks(vec![task]));
     shown(open.with_any_program(""));

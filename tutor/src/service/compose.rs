@@ -26,7 +26,7 @@ const NOTHING_FOUND: &str =
     "Not found in this course. Ask again with the words that its pages use, or send it to your instructor.";
 
 /// A passage is a source if it has at least this many of the answer's subject words, and one in `WORDS_PER_SHARED`.
-const MIN_SHARED_WORDS: usize = 2;
+const MIN_SHARED_WORDS: usize = 3;
 const WORDS_PER_SHARED: usize = 4;
 
 /// Builds a model's answer from the events emitted while it is generated.

@@ -5,9 +5,9 @@ use std::collections::{HashMap, HashSet};
 use lectern_search::{Passage, content_words};
 
 use super::course_texts::is_material;
-use crate::task::Stems;
+use crate::task::{Stems, Vocabulary};
 
-/// A word is a concept of the course if it is in a heading, or in at least this many sections.
+/// A word is frequent if it is in at least this many sections.
 const MIN_SECTIONS: usize = 3;
 /// In a large course, it must be in one of this many sections.
 const SECTIONS_PER_USE: usize = 30;
@@ -17,8 +17,7 @@ const SECTIONS_PER_USE: usize = 30;
 pub(super) struct Corpus {
     /// The passages of each text, in reading order.
     pub passages: Vec<Passage>,
-    /// The stems of the concepts that the materials teach.
-    pub taught: Stems,
+    pub vocabulary: Vocabulary,
 }
 
 impl Corpus {
@@ -26,16 +25,16 @@ impl Corpus {
         passages.sort_by(|a, b| (&a.material, a.ordinal).cmp(&(&b.material, b.ordinal)));
         let sections = passages.chunk_by(|a, b| (&a.material, a.section) == (&b.material, b.section));
         let sections: Vec<&[Passage]> = sections.filter(|section| is_material(&section[0].material)).collect();
-        let mut taught = Stems::new();
+        let mut concepts = Stems::new();
         let mut uses = HashMap::<String, usize>::new();
         for section in &sections {
-            taught.extend(content_words(&section[0].title));
+            concepts.extend(content_words(&section[0].title));
             for stem in section.iter().flat_map(|passage| content_words(&passage.text())).collect::<HashSet<_>>() {
                 *uses.entry(stem).or_default() += 1;
             }
         }
         let needed = MIN_SECTIONS.max(sections.len() / SECTIONS_PER_USE);
-        taught.extend(uses.into_iter().filter(|(_, count)| *count >= needed).map(|(stem, _)| stem));
-        Corpus { passages, taught }
+        let frequent = uses.iter().filter(|(_, count)| **count >= needed).map(|(stem, _)| stem.clone()).collect();
+        Corpus { passages, vocabulary: Vocabulary { concepts, frequent, used: uses.into_keys().collect() } }
     }
 }

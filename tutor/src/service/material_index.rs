@@ -25,7 +25,7 @@ use super::course_texts::CourseText;
 use super::semantic_ranker::{Ranking, SemanticRanker};
 use crate::quotation::TextFormat;
 use crate::sections;
-use crate::task::Stems;
+use crate::task::Vocabulary;
 
 /// How long to wait before retrying a file that no node could read.
 const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
@@ -394,9 +394,9 @@ pub(super) struct Searchable<'a> {
 }
 
 impl Searchable<'_> {
-    /// Returns the stems of the concepts that the course teaches.
-    pub fn taught(&self) -> &Stems {
-        &self.corpus.taught
+    /// Returns the words of the course's materials.
+    pub fn vocabulary(&self) -> &Vocabulary {
+        &self.corpus.vocabulary
     }
 
     /// Returns the passages that match and that the student may read, except those of assignments.

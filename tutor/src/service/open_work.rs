@@ -7,7 +7,7 @@ use super::asker::{QuestionContext, is_open, is_quiz};
 use super::{course_texts, intent};
 use crate::leaks::{is_about_programs, is_source_extension};
 use crate::request::Turn;
-use crate::task::{Stems, Task, Wording};
+use crate::task::{Task, Vocabulary, Wording};
 
 /// The graded assignments that a student can read and still submit.
 pub(super) struct OpenWork(Vec<(v1::Assignment, Task)>);
@@ -22,12 +22,12 @@ pub(super) struct Mentioned {
 }
 
 impl OpenWork {
-    pub fn new(asked: &QuestionContext, taught: &Stems) -> OpenWork {
-        let mut taught = taught.clone();
-        taught.extend(asked.topics().flat_map(stemmed));
+    pub fn new(asked: &QuestionContext, course: &Vocabulary) -> OpenWork {
+        let mut course = course.clone();
+        course.concepts.extend(asked.topics().flat_map(stemmed));
         let describe = |assignment: &v1::Assignment| {
             let settings = assignment.settings.as_ref()?;
-            Some((assignment.clone(), Task::new(&assignment.slug, &settings.title, &settings.description, &taught)))
+            Some((assignment.clone(), Task::new(&assignment.slug, &settings.title, &settings.description, &course)))
         };
         OpenWork(asked.assignments.iter().filter(|it| is_open(it) && !it.content_hidden).filter_map(describe).collect())
     }
@@ -99,7 +99,7 @@ mod tests {
         let settings = Some(v1::AssignmentSettings { points_possible: 1, ..Default::default() });
         let mine = Some(v1::MySubmissionState { over, ..Default::default() });
         let assignments = vec![v1::Assignment { slug: "hw1".into(), settings, mine, ..Default::default() }];
-        let work = OpenWork::new(&QuestionContext { assignments, ..empty_question() }, &Stems::new());
+        let work = OpenWork::new(&QuestionContext { assignments, ..empty_question() }, &Vocabulary::default());
         let (last, before) = messages.split_last().unwrap();
         let history: Vec<Turn> = before.iter().map(|text| Turn::Student((*text).into())).collect();
         let found = work.mentioned(&history, last);

@@ -108,7 +108,7 @@ async fn answer(
         return Ok(ready_answer.map(|reply| FinishedAnswer { asked, done: done(reply), ticket }));
     };
     asked.assignment = stricter.or(asked.assignment.take());
-    let work = OpenWork::new(&asked, searchable.taught());
+    let work = OpenWork::new(&asked, searchable.vocabulary());
     let mentioned = work.mentioned(&asked.history, &asked.text);
     if asked.assignment.is_none() {
         asked.history.drain(..mentioned.turns_to_hide);
