@@ -49,7 +49,7 @@ const CHATTING: Group = Group {
     actions: &[CHAT_SEND, CHAT_SOURCE, CHAT_PERSON, CHAT_NEW, CHAT_COURSE, CHAT_UP, CHAT_DOWN],
 };
 /// The scope of the chat with the tutor.
-pub const CHAT_SCOPE: Scope = Scope { name: "chat", title: "Chat", groups: &[&CHATTING, &TUTOR_KEY, &EDITING] };
+pub const CHAT_SCOPE: Scope = Scope { name: "chat", title: "Chat", groups: &[&TUTOR_KEY, &CHATTING, &EDITING] };
 
 /// Moves to the next section of the home screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");

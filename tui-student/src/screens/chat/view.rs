@@ -67,7 +67,7 @@ fn level_line(topic: &v1::TopicMastery, ctx: &RenderContext) -> Line<'static> {
         spans.extend(ctx.meter(percent.into(), 100, METER_WIDTH, ctx.theme.accent));
         spans.push(Span::raw(format!(" {percent} % {}", level(topic))));
     } else {
-        spans.push(Span::styled(format!("no level yet, {} of {} right", topic.right, topic.answers), ctx.theme.dim));
+        spans.push(Span::styled(format!("no level yet ({} of 5 answers)", topic.answers), ctx.theme.dim));
     }
     Line::from(spans)
 }
