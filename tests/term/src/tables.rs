@@ -51,7 +51,9 @@ impl Tables {
     /// Returns the tables that differ, apart from the clock and the recorded answers.
     pub fn changed_tables(&self, other: &Self) -> Vec<Table> {
         let tables = ALL_TABLES.iter().copied();
-        let content = tables.filter(|it| !matches!(it, Table::Cluster | Table::Idempotency | Table::IdempotencyByTime));
+        let content = tables.filter(|it| {
+            !matches!(it, Table::Cluster | Table::Idempotency | Table::IdempotencyByTime | Table::OutcomeRounds)
+        });
         content.filter(|table| !self.differences(other, *table).is_empty()).collect()
     }
 }

@@ -263,6 +263,11 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         ) || judge.except(
             one.teammates(cell.user).into_iter().any(|user| seen(&one, user) != seen(&other, user)),
             "a grader scores the attempt that counted at the time",
+        ) || judge.except(
+            names.iter().any(|it| it.starts_with("submit"))
+                && one.attempts(cell).iter().all(|it| it.late)
+                && client::counted(&one, cell) != client::counted(&other, cell),
+            "a later extension doesn't bring back a late attempt that the student has replaced",
         ) {
             return None;
         }

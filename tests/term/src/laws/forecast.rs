@@ -7,7 +7,7 @@ use lectern_proto::v1;
 
 use super::moves::Total;
 use super::{Check, Event, Judge};
-use crate::book::Cell;
+use crate::book::{Cell, Origin};
 use crate::class::{self, Name};
 use crate::client;
 use crate::term::{Term, response, username};
@@ -20,7 +20,10 @@ pub(super) const CHECKS: &[Check] = &[
 
 /// Submits the work now, and gives it a share of its points.
 fn play_out(term: &Term, cells: &[Cell], percent: u32) -> Option<Term> {
-    let submitted = cells.iter().try_fold(term.clone(), |term, cell| term.submitted(*cell))?;
+    // A what-if for work that a person scored without a submission is about that score.
+    let is_scored = |cell: Cell| term.grade(cell).is_some_and(|it| it.posted && it.origin != Origin::Missing);
+    let submitted =
+        cells.iter().filter(|cell| !is_scored(**cell)).try_fold(term.clone(), |term, cell| term.submitted(*cell))?;
     cells.iter().try_fold(submitted, |term, cell| {
         term.scored(*cell, percent, term.grade(*cell).is_some_and(|it| it.waived && it.posted))
     })

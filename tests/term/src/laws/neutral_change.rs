@@ -114,6 +114,13 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let kind = old.keys().next()?;
     let new = sums(&toggled, user)?;
     let is_lost = old.values().chain(new.values()).any(Option::is_none);
+    let is_excused = term.row(user)?.cells.iter().any(|it| it.excused);
+    if judge.except(
+        is_lost && is_excused,
+        "a formula reports a problem while a student has none of a list's published work",
+    ) {
+        return None;
+    }
     judge.equal(&format!("{kind}{}", if is_lost { ", no value" } else { "" }), (assignment, user), &old, &new);
     let has_problem = |term: &Term| term.total(user).is_some_and(|it: Total| it.has_problem);
     let is_broken = toggled.settings(assignment)?.published && has_problem(&toggled) && !has_problem(term);

@@ -33,6 +33,10 @@ impl Given {
             .into_iter()
             .filter(|it| is_rescored(it) && is_addressed(event, it.cell))
         {
+            // A bulk change first finishes the running jobs. What they change isn't a person's score.
+            if event.before.grade(change.cell) == change.new {
+                continue;
+            }
             // Scoring a quiz's essay hands the grade back to the quiz, and an undo may restore an automatic score.
             let is_automatic = route == "undo"
                 || (route == "rubric" && event.after.takes(change.cell.assignment, SubmissionType::Quiz));
