@@ -264,7 +264,7 @@ mod tests {
         let later = Hello { epoch: 7, incarnation: "j".into(), ..identity(1) };
         let reason = stops(later.clone()).expect("it stops");
         assert!(
-            reason.contains("recovered without this node") && reason.contains("Empty the data directory"),
+            reason.contains("recovered without this node") && reason.contains("Keep its data"),
             "{reason}"
         );
         assert_eq!(stops(Hello { node: 9, ..later.clone() }), None, "node 9 is nobody that it knows");

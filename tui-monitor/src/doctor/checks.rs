@@ -145,15 +145,16 @@ fn lost_history(facts: &Facts, report: &mut Report) -> BTreeSet<u64> {
     let voters = cluster.voters();
     let has_majority = voters.difference(&rolled_back).count() * 2 > voters.len();
     for node in &rolled_back {
-        let first = if has_majority {
-            format!("Run `lectern-monitor remove {node}`.")
+        let rejoin = format!("`lectern-server set-aside` on node {node}, and let it join again");
+        let remedy = if has_majority {
+            format!("Run {rejoin}. Then run `lectern-monitor remove {node}`.")
         } else {
-            "Stop all nodes, and run `lectern-server recover` on one that was not restored.".into()
+            format!("Stop all nodes, and run `lectern-server recover` on one that was not restored. Then run {rejoin}.")
         };
         report.add(
             Level::Problem,
             format!("Node {node} was restored from an old copy, and lacks acknowledged changes."),
-            format!("{first} Then run `lectern-server set-aside` on node {node}, and let it join again."),
+            remedy,
         );
     }
     let mut forks = BTreeSet::new();
@@ -261,7 +262,7 @@ fn disks(facts: &Facts, report: &mut Report) -> String {
         let remedy = if facts.cluster.voters().iter().all(|voter| voter == node_id) {
             "Check the disk, and restore a backup: `lectern-server restore --help`.".into()
         } else {
-            format!("Check the disk, run `lectern-monitor remove {node_id}`, and let the machine join again.")
+            format!("Check the disk, let the machine join again, and run `lectern-monitor remove {node_id}`.")
         };
         report.add(Level::Problem, format!("On node {node_id}, {damage}."), remedy);
     }

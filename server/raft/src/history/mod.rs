@@ -276,9 +276,9 @@ impl<D: Disk> Replica<D> {
         if self.now >= stop_at {
             self.diverged = true;
             self.stopping = Some(
-                "this node's log was restored from an old copy: it has lost its tail. If the other nodes have a leader, \
-                 remove this node there. If not, run `lectern-server recover` on a node that was not restored. Then run \
-                 `lectern-server set-aside` here, which keeps this node's data, and let it join again under a new number"
+                "this node's log was restored from an old copy: it has lost its tail. If the other nodes have no leader, \
+                 first run `lectern-server recover` on one that was not restored. Run `lectern-server set-aside` here, \
+                 which keeps this node's data, and let it join again. Then remove its old number"
                     .to_owned(),
             );
         }
