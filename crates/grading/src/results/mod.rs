@@ -212,12 +212,10 @@ impl CourseRules {
         let Some(plan) = self.plan.as_ref().filter(|_| marks.iter().any(Mark::is_excused)) else { return Vec::new() };
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
         let mut plan = plan.clone();
-        let is_begun = |at: &usize| marks[*at].score > Some(0) || marks[*at].is_excused();
-        let begun: Vec<bool> =
-            self.program.catalog.groups.iter().map(|group| group.members.iter().any(is_begun)).collect();
+        let is_begun = |mark: &Mark| mark.score > Some(0) || mark.is_excused();
         let mut try_full_marks = |keeps_excuses: bool, only_begun: bool| {
             let full = assignments().map(|(mark, assignment)| Mark {
-                score: Some(if only_begun && !begun[assignment.group] { 0 } else { assignment.possible }),
+                score: Some(if only_begun && !is_begun(mark) { 0 } else { assignment.possible }),
                 excused: mark.not_assigned || (keeps_excuses && mark.excused),
                 done: true,
                 late: false,

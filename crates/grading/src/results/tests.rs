@@ -372,6 +372,8 @@ fn excuse_that_costs_points_is_reported() {
     let course = || Course::default().group("essay", 0, 100, "70 70 EX");
     assert_eq!(course().column("score", "sum(essay * [0.2, 0.3, 0.5])").total().unmet_excuses, ["essay3"]);
     assert_eq!(course().table(&["A: count(essay >= 70) >= 3", "F"]).total().unmet_excuses, ["essay3"]);
+    let retakes = Course::default().group("hw", 0, 10, "EX 10").group("redo", 0, 10, "7 - -");
+    assert_eq!(retakes.table(&["A: count(max(hw, redo) >= 7) >= 2", "F"]).total().unmet_excuses, ["hw1"]);
     assert!(course().column("score", "mean(essay)").total().unmet_excuses.is_empty());
 }
 
