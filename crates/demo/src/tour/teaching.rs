@@ -44,7 +44,7 @@ impl Tour<'_> {
                 print("");
             }
             practise(&student, &bank, is_strong)?;
-            self.show_command(&student, &["ask", COURSE, "What is a fence-post error in a loop?", "--tutor"])?;
+            self.show_command(&student, &["ask", COURSE, "What are the patterns of a loop?", "--tutor"])?;
         }
         Ok(())
     }
