@@ -20,8 +20,9 @@ pub(super) const CHECKS: &[Check] = &[
 
 /// Submits the work now, and gives it a share of its points.
 fn play_out(term: &Term, cells: &[Cell], percent: u32) -> Option<Term> {
-    // A what-if for work that a person scored without a submission is about that score.
-    let is_scored = |cell: Cell| term.grade(cell).is_some_and(|it| it.posted && it.origin != Origin::Missing);
+    // A what-if for work that a person scored without a submission is about that score. A 0 means not done.
+    let is_scored =
+        |cell: Cell| term.grade(cell).is_some_and(|it| it.posted && it.score > 0 && it.origin != Origin::Missing);
     let submitted =
         cells.iter().filter(|cell| !is_scored(**cell)).try_fold(term.clone(), |term, cell| term.submitted(*cell))?;
     cells.iter().try_fold(submitted, |term, cell| {
