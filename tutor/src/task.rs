@@ -348,7 +348,7 @@ mod tests {
         let everyday = stems("minutes days hours");
         let course = Vocabulary { frequent: everyday.clone(), used: everyday, ..Vocabulary::default() };
         let task = Task::new("hw1", "Homework 1", "## Minutes\nPrint minutes as days and hours.", &course);
-        let messages = ["turn minutes into days", "ein Programm, das Minuten umrechnet", "my program runs for minutes"];
+        let messages = ["turn minutes into days", "Programm, das Minuten umrechnet", "my program runs for minutes"];
         assert_eq!(messages.map(|text| task.is_described_in(&Wording::new(text))), [true, true, false]);
     }
 }
