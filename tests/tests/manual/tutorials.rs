@@ -22,6 +22,14 @@ eval "$1" || exit
 { export -p; declare -f; alias; printf 'cd %q\n' "$PWD"; } > ~/.session
 "#;
 
+/// The demo's runner has a low priority, and would starve beside other tests. This restarts it with the normal one.
+const RESTART_RUNNER: &str = r#"
+kill "$(cat "$DEMO/runner/pid")"
+while grep -qs lectern-runner "/proc/$(cat "$DEMO/runner/pid")/cmdline"; do sleep 0.2; done
+lectern-runner serve --config "$DEMO/runner/runner.toml" >> "$DEMO/runner/log" 2>&1 &
+printf %s $! > "$DEMO/runner/pid"
+"#;
+
 /// A reader's shell. Its home folder stands in for the checkout, so a developer's own demo is left alone.
 struct Reader {
     home: TempDir,
@@ -100,6 +108,9 @@ fn tutorials_show_real_output() {
                     }
                 }
             }
+        }
+        if page == "demo" {
+            reader.run(RESTART_RUNNER, &[]).ok();
         }
     }
     assert_eq!(differences, 0, "the commands above differ from the tutorials");
