@@ -96,6 +96,8 @@ fn best_result_is_compared_after_deductions() {
     quiz.attempts[1].result = Some(Raw::Points(80 * POINT));
     assert_eq!([0, 1].map(|late_days| outcome(&quiz, late_days).counted), [1, 2]);
     quiz.selection = Selection::Mean;
+    assert_eq!(results(std::slice::from_ref(&quiz), 0), [(70, 0)]);
+    quiz.selection = Selection::MeanAsLast;
     assert_eq!(results(&[quiz], 0), [(65, 0)]);
 }
 

@@ -78,7 +78,7 @@ fn tested_criterion_follows_its_points() {
     let (mut checked, _) = rubric_by_tests();
     checked.submit("ada", "6");
     checked.check_all();
-    for points in [5, 20] {
+    for points in [5, 10] {
         apply(&mut checked.class, |class| new_rubric(class, vec![criterion("tests", points, v1::Scoring::One, &[])]));
         assert_eq!(score(&checked.class, "hw1", "ada"), Some((points * 6 / 10, false)));
     }
