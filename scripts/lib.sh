@@ -67,7 +67,8 @@ install_command() {
 # may_install WHAT: asks for consent. Without a terminal, only LECTERN_INSTALL=yes or CI gives it.
 may_install() {
   local answer
-  if [ "${LECTERN_INSTALL:-}" = yes ] || [ -n "${CI:-}" ]; then
+  [ "${LECTERN_INSTALL:-}" != no ] || return 1
+  if [ "${LECTERN_INSTALL:-}" = yes ] || [ "${CI:-false}" != false ]; then
     say "Installing $1 …"
   elif [ -t 0 ]; then
     read -r -p "Install $1? [Y/n] " answer && [[ $answer != [nN]* ]]
@@ -79,7 +80,7 @@ may_install() {
 
 # Installs libclang, a C++ compiler and make where they are missing; asks first when a person is there.
 ensure_tools() {
-  local missing command answer
+  local missing command
   missing=$(missing_tools | paste -sd, - | sed 's/,/, /g')
   [ -n "$missing" ] || return 0
   case $missing in
@@ -88,13 +89,9 @@ ensure_tools() {
   command=$(install_command)
   [ -n "$command" ] || fail "the build needs: $missing. Install them with this system's packages, and run this again."
   command -v apt-get >/dev/null 2>&1 || say "note: this way to install was never tested on this system: $command"
-  if [ -t 0 ] && [ -z "${CI:-}" ]; then
-    printf 'The build needs %s. Install it with this command?\n  %s\n[Y/n] ' "$missing" "$command" >&2
-    read -r answer
-    case $answer in [nN]*) fail "nothing was installed, but the build needs: $missing" ;; esac
-  else
-    say "Installing what the build needs: $missing"
-  fi
+  # Unattended runs, such as a container's build, install the build's tools unless LECTERN_INSTALL=no.
+  [ -t 0 ] || local LECTERN_INSTALL=${LECTERN_INSTALL:-yes}
+  may_install "$missing with \`$command\`" || fail "nothing was installed, but the build needs: $missing"
   bash -c "$command" >&2 || fail "the installation failed: $command"
   missing=$(missing_tools | paste -sd, -)
   [ -z "$missing" ] || fail "still missing after the installation: $missing"
@@ -161,7 +158,7 @@ check_launcher_arguments() {
   help=$(sed "s,{name},$SCRIPT,; s,{run},data/run," "$file")
   for word; do
     case $previous:$word in
-      --dir:* | --open:* | *:[0-9]* | *:--start-tutor | *:--version) ;;
+      --dir:* | --open:student | --open:instructor | --open:monitor | *:[0-9]* | *:--start-tutor | *:--version) ;;
       *:-h | *:--help | *:help) printf '%s\n' "$help"; exit 0 ;;
       *) [[ $help = *$'\n'"  ${word%%=*} "* ]] || usage_error "unknown argument \`$word\`; see $SCRIPT --help" ;;
     esac
@@ -171,7 +168,7 @@ check_launcher_arguments() {
 
 # Runs the launcher, crates/demo.
 launch() {
-  [ -x "$BIN/lectern-demo" ] || build
+  [ -x "$BIN/lectern-demo" ] || [ -n "${LECTERN_SKIP_BUILD:-}" ] || run_cargo build --workspace --bin lectern-demo
   [ ! -f "$ROOT/Cargo.toml" ] || export LECTERN_DEMO_CHECKOUT=$ROOT
   exec "$BIN/lectern-demo" "$@"
 }

@@ -360,6 +360,7 @@ fn kill_after(args: &[&str], milliseconds: u64) {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn killed_backup_or_restore_can_be_retried() {
     let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);

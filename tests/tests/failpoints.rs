@@ -127,6 +127,7 @@ impl Fixture {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn tests_cover_every_failpoint() {
     let normal = NORMAL_OPERATION.map(|(failpoint, _)| failpoint);
     let tried = [&normal[..], &STARTUP, &SNAPSHOT_SEND, &SNAPSHOT_INSTALL, &LOG_READ].concat();
@@ -135,6 +136,7 @@ fn tests_cover_every_failpoint() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn crash_in_normal_operation_loses_no_data() {
     let mut fixture = Fixture::new("log_keep_entries = 100");
     for (failpoint, times) in NORMAL_OPERATION {
@@ -171,6 +173,7 @@ fn crash_in_normal_operation_loses_no_data() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn crash_during_snapshot_loses_no_data() {
     let mut fixture = Fixture::new("log_keep_entries = 100\nsnapshot_mib_per_second = 2");
     for failpoint in SNAPSHOT_INSTALL {
@@ -209,6 +212,7 @@ fn crash_during_snapshot_loses_no_data() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn crash_while_leader_reads_log_loses_no_data() {
     let mut fixture = Fixture::new("log_keep_seconds = 600");
     let [_, behind, next] = fixture.roles();

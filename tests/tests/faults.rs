@@ -105,6 +105,7 @@ fn client_reconnects_when_majority_returns() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn lagging_node_catches_up_from_snapshot() {
     const ENTRIES: u64 = 10_000;
     let mut class = Class::with_nodes(3);

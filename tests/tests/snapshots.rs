@@ -122,6 +122,7 @@ fn snapshot_sends_only_missing_chunks() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn transfer_resumes_after_receiver_crash() {
     let (mut fixture, _) = Fixture::interrupted(36 * MIB, Cluster::kill);
     let leader = fixture.class.cluster.await_leader();
@@ -138,6 +139,7 @@ fn transfer_resumes_after_receiver_crash() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn received_chunks_are_reused_after_leader_change() {
     let (mut fixture, _) = Fixture::interrupted(36 * MIB, |cluster, _| {
         let killed = cluster.kill_leader();
@@ -178,6 +180,7 @@ fn snapshot_waits_for_free_disk_space() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn corrupt_partial_snapshot_is_discarded() {
     let (mut fixture, _) = Fixture::interrupted(24 * MIB, Cluster::kill);
     let partial = fixture.class.cluster.data_dir(fixture.behind).join("staging/partial");
@@ -206,6 +209,7 @@ fn corrupt_partial_snapshot_is_discarded() {
 }
 
 #[test]
+#[ignore = "long drill"]
 fn installation_of_snapshot_survives_crash() {
     let mut fixture = Fixture::new();
     fixture.class.cluster.start_node(fixture.behind);

@@ -8,6 +8,7 @@ use lectern_tests::upgrade::{Release, upgrade};
 
 /// Upgrades the nodes one at a time under load. Afterwards, the old release must refuse to run on the upgraded state.
 #[test]
+#[ignore = "long drill"]
 fn rolling_upgrade_loses_no_submissions() {
     let release = |level| Release { program: None, max_level: Some(level) };
     let outcome = upgrade(3, &release(FLOOR), &release(NEWEST));

@@ -122,17 +122,17 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     }
     let cluster =
         Cluster::open(installation, &args.dir.clone().unwrap_or_else(|| installation.run_dir().join("demo")))?;
-    if args.stop {
-        return demo::stop_workers(&cluster).and(cluster.stop());
-    }
     if args.failover {
         return demo::failover(&cluster);
     }
     if args.start_tutor {
         return Demo::new(&cluster)?.start_tutor().map(output::say);
     }
-    // Two starts at once would give the same accounts different passwords.
+    // Two starts at once would give the same accounts different passwords, and a stop would miss processes.
     let lock = files::lock(&cluster.dir, "demo", &installation.name_of("demo"))?;
+    if args.stop {
+        return demo::stop_workers(&cluster).and(cluster.stop());
+    }
     let demo = Demo::start(&cluster, args.tls, args.finish_build)?;
     drop(lock);
     demo.describe()?;
