@@ -336,6 +336,13 @@ fn journal_path(root: &Path, part: &str) -> PathBuf {
     root.join(if part.is_empty() { JOURNAL.to_owned() } else { format!("{JOURNAL}.{part}") })
 }
 
+impl Drop for MirrorDir {
+    fn drop(&mut self) {
+        // Closing the file isn't enough: a program that another thread is starting shares the lock for a moment.
+        let _ = self.journal.unlock();
+    }
+}
+
 impl Content {
     /// Returns a `FileRef` with the content's size and digest.
     fn to_file_ref(&self) -> v1::FileRef {

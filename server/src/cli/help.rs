@@ -109,7 +109,7 @@ Paths are relative to its folder.
                        renews its certificate and admits other machines [none]
   [sign_in.ldap]       your institution's directory, so that people sign in with
                        its passwords; the same on all nodes. `lectern-server
-                       sign-in check` tests it; docs/operating/sign-in.md has examples
+                       sign-in check` tests it; see docs/operating/sign-in.md
     url                ldaps://HOST, or ldap://HOST with start_tls = true; or a
                        list of them, which are tried in order
     ca                 PEM file with the CA of its certificate, or with its
