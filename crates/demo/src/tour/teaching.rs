@@ -11,7 +11,7 @@ use crate::output::print;
 use crate::program::Run as _;
 use crate::wait::block_on;
 
-const QUESTIONS_FILE: &str = "questions/practice.toml";
+const QUESTION_FILES: [&str; 2] = ["questions/basics.toml", "questions/practice.toml"];
 const TOPIC: &str = "loops";
 const ROUNDS: usize = 8;
 
@@ -37,7 +37,7 @@ impl Tour<'_> {
              Lectern estimates what each has mastered, and picks the next question's difficulty from 1 to 5. \
              The tutor then answers the same question differently. Without a model, it quotes the course.",
         )?;
-        let bank: Bank = toml::from_str(sample::text(QUESTIONS_FILE)).at(QUESTIONS_FILE)?;
+        let bank: Bank = toml::from_str(&QUESTION_FILES.map(sample::text).join("\n")).at("questions")?;
         for (classmate, is_strong) in sample::classmates().iter().zip([false, true]) {
             let student = self.demo.classmate(&classmate.username);
             if is_strong {
@@ -52,7 +52,9 @@ impl Tour<'_> {
     /// Runs a command, and prints it with its output.
     fn show_command(&self, account: &Account<'_>, arguments: &[&str]) -> Result {
         print(format!("  $ {} {}", account.program, shell_words::join(arguments)));
-        event(account.command(arguments)?.current_dir(self.sample.path("term")).run()?);
+        let output = account.command(arguments)?.current_dir(self.sample.path("term")).run()?;
+        // A receipt would fill the screen.
+        event(output.split("\n\nLectern receipt").next().unwrap_or_default());
         Ok(())
     }
 }
@@ -65,7 +67,7 @@ fn practise(student: &Account<'_>, bank: &Bank, is_strong: bool) -> Result {
         let next = block_on(client.call(v1::PractiseRequest { course: COURSE.into(), topic: TOPIC.into() }))?;
         let v1::PracticeQuestion { number, question, difficulty, .. } = next.question.unwrap_or_default();
         let Some(answer) = question.and_then(|question| bank.answer(&question, is_strong)) else {
-            return fail(format!("a practice question is not in {QUESTIONS_FILE}"));
+            return fail("a practice question is not in the sample course");
         };
         let request = v1::AnswerPracticeRequest { course: COURSE.into(), number, answer: Some(answer) };
         mastery = block_on(client.call(request))?.topics.pop().unwrap_or(mastery);
