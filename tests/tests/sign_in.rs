@@ -126,8 +126,8 @@ fn admin_corrects_a_wrong_link() {
     let slapd = Slapd::start(None);
     let cluster = cluster_with(&slapd);
     let admin = cluster.admin();
-    // By mistake, Yan's account has Zoe's SIS id and address.
-    admin.run(&["account", "create", "yan", "--name", "Yan Yu", "--sis-id", "4711", "--email", "zoe@uni.example"]).ok();
+    // By mistake, Yan's account has Zoe's SIS id and name.
+    admin.run(&["account", "create", "yan", "--name", "Zoe Zhang", "--sis-id", "4711"]).ok();
     let [zoe, yan] = [(); 2].map(|()| cluster.person("lectern-student"));
     assert_eq!(sign_in(&zoe, "zoe", "zoe's password").json()["user"]["username"], "yan");
     assert_eq!(admin.run(&["account", "show", "yan"]).json()["links"][0]["username"], "zoe");

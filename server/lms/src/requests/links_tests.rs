@@ -211,7 +211,8 @@ fn first_sign_in_resets_mail_settings() {
     campus.take_over("alma");
     let off = v1::SetMailSettingsRequest { kinds: Vec::new(), off: true };
     campus.world.run::<()>("holder", Body::SetMailSettings(off)).unwrap();
-    campus.sign_in_as("owner", person("alma", "")).unwrap();
+    campus.assert_refused(person("alma", ""));
+    campus.sign_in_as("owner", person("alma", "4711")).unwrap();
     let response = campus.world.query("owner", |view| mail::get_mail_settings(view, &v1::GetMailSettingsRequest {}));
     let settings = response.unwrap().settings.unwrap();
     assert_eq!((&*settings.address, settings.off.len()), ("alma@uni.example", 0));
@@ -540,7 +541,7 @@ fn wrong_email_is_replaced_when_account_owner_signs_in() {
     let mut campus = Campus::new();
     campus.sign_in_at_level_9("otto", person("otto", "4711"));
     campus.unlink("alma").unwrap();
-    campus.sign_in(person("alma", "")).unwrap();
+    campus.sign_in(person("alma", "4711")).unwrap();
     assert_eq!(campus.user("alma").email, "alma@uni.example");
 }
 
@@ -678,5 +679,32 @@ fn current_sign_in_proves_ownership() {
     assert_eq!(campus.sign_in(from("root", "nora")), Err("NOT_FOUND".into()));
     for username in ["ines", "root"] {
         assert_eq!(campus.sign_in(from(username, username)).unwrap(), username);
+    }
+}
+
+#[test]
+fn name_alone_opens_no_local_staff_account() {
+    let mut campus = Campus::new();
+    campus.create("guest", "");
+    let course = campus.world.course("cs102");
+    let guest = campus.user("guest").user_id;
+    campus.world.enroll(&course, &guest, EnrollmentType::Instructor);
+    campus.assert_refused(person("guest", ""));
+}
+
+#[test]
+fn expired_link_respects_sis_ids() {
+    let mut campus = Campus::new();
+    campus.link("alma", "", "alma").unwrap();
+    campus.world.now_ms += 91 * DAY_MS;
+    campus.assert_refused(person("alma", "9"));
+}
+
+#[test]
+fn invited_student_needs_more_than_address_or_family_name() {
+    for (email, name) in [("alma@uni.example", "Nora Sample"), ("alma@example.org", "Jane Smith")] {
+        let mut campus = Campus::new();
+        campus.update("alma", v1::UpdateUserRequest { email: Some(email.into()), ..Default::default() });
+        campus.assert_refused(named(name, person("alma", "")));
     }
 }

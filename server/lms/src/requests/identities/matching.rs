@@ -160,7 +160,8 @@ fn is_blocked(record: &UserRecord, claims: &SignInWithClaims) -> bool {
     record.blocked_identities.iter().any(|blocked| link::blocks(blocked, &claims.provider, &claims.subject, &username))
 }
 
-fn ids_conflict(user: &User, claims: &SignInWithClaims) -> bool {
+/// Returns true if the account and the person have different SIS ids.
+pub(super) fn ids_conflict(user: &User, claims: &SignInWithClaims) -> bool {
     !claims.sis_user_id.is_empty() && !user.sis_user_id.is_empty() && claims.sis_user_id != user.sis_user_id
 }
 

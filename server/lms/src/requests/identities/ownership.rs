@@ -66,19 +66,22 @@ fn facts_suffice(record: &UserRecord, user: &User, is_staff: bool, claims: &Sign
     if same_username && same_id {
         return true;
     }
-    if matching::is_privileged(user) {
+    if matching::is_privileged(user) || matching::ids_conflict(user, claims) {
         return false;
     }
     let name = likeness::of_names(user, &person);
     let email = likeness::of_emails(user, &person);
-    // A registrar vouches for usernames and ids, but often has another address than the directory.
     let is_from_roster = !record.made_by_course_id.is_empty();
-    let email_objects = email == Different && !is_from_roster;
-    match (is_staff, record.ever_activated) {
-        (true, true) => name == Same && (email == Same || (email == Unknown && is_from_roster)),
-        // An address is usually reused together with the username, so it can't outweigh another name.
-        (true, false) | (false, true) => (name == Same && !email_objects) || (name == Unknown && email == Same),
-        (false, false) if name == Same || email == Same => true,
-        (false, false) => same_username && matches!(name, Similar | Unknown) && !email_objects,
+    if is_staff {
+        return name == Same && (email == Same || (email == Unknown && is_from_roster));
+    }
+    // An address is usually reused together with the username, so it can't outweigh another name.
+    if record.ever_activated {
+        return (name == Same && email != Different) || (name == Unknown && email == Same);
+    }
+    match name {
+        Same => true,
+        Similar | Unknown => email == Same || (email == Unknown && same_username),
+        Different => false,
     }
 }
