@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
 use lectern_proto::contract::HEADER;
@@ -275,6 +276,9 @@ fn matches_glob(text: &str, pattern: &str) -> bool {
 /// Runs the commands in `questions.tsv` on a release's stored data, and compares their output with the output that the
 /// release gave.
 fn check_term(release: Release) {
+    // The nodes' addresses are part of the stored data, and releases can have the same ones.
+    static ADDRESSES: Mutex<()> = Mutex::new(());
+    let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
     let stored = ReleasedCluster::start(release);
     let mut found = Vec::new();
     for row in read_tsv(&release.file("questions.tsv")) {
