@@ -51,19 +51,19 @@ fn add_revision(term: &Term, body: &mut Body) -> Option<()> {
         Body::UpdateAssignment(it) => it.revision = term.book().assignments.get(&*it.assignment)?.revision,
         Body::UpdateGradingPolicy(it) => it.revision = read!(term, INSTRUCTOR, get_grading_policy {})?.revision,
         Body::UpdateAssignmentGroup(it) => {
-            it.revision = term.groups().iter().find(|group| group.slug == it.group)?.revision
+            it.revision = term.groups().iter().find(|group| group.slug == it.group)?.revision;
         }
         Body::SetOverride(it) => it.base_revision = extension(term, &it.assignment, &it.user, &it.section)?.revision,
         Body::SetFinalGrade(it) => it.base_revision = term.row(class::student(&it.user)?)?.total?.override_revision,
         Body::SetRubric(it) => {
-            it.base_revision = read!(term, INSTRUCTOR, get_rubric { assignment: &it.assignment })?.rubric?.revision
+            it.base_revision = read!(term, INSTRUCTOR, get_rubric { assignment: &it.assignment })?.rubric?.revision;
         }
         Body::SetQuiz(it) => {
-            it.base_revision = read!(term, INSTRUCTOR, get_quiz { assignment: &it.assignment })?.quiz?.revision
+            it.base_revision = read!(term, INSTRUCTOR, get_quiz { assignment: &it.assignment })?.quiz?.revision;
         }
         Body::UpdateItem(it) => it.version = read!(term, INSTRUCTOR, get_item { number: it.number })?.item?.version,
         Body::SetChecker(it) => {
-            it.base_version = read!(term, INSTRUCTOR, get_checker { assignment: &it.assignment })?.checker?.version
+            it.base_version = read!(term, INSTRUCTOR, get_checker { assignment: &it.assignment })?.checker?.version;
         }
         Body::DecideRegrade(it) => it.grade_revision = revision(term, regraded(term, it.number)?),
         _ => {}
@@ -133,10 +133,10 @@ fn add_id(term: &Term, body: &mut Body) -> Option<()> {
                 read!(term, INSTRUCTOR, list_extension_requests { pending_only: true })?.requests.pop()?.request_id;
         }
         Body::CheckIn(it) => {
-            it.code = read!(term, INSTRUCTOR, list_attendance { assignment: &it.code })?.codes.pop()?.code
+            it.code = read!(term, INSTRUCTOR, list_attendance { assignment: &it.code })?.codes.pop()?.code;
         }
         Body::RerunChecks(it) => {
-            it.rerun_id = read!(term, INSTRUCTOR, get_checker { assignment: &it.assignment })?.rerun?.rerun_id
+            it.rerun_id = read!(term, INSTRUCTOR, get_checker { assignment: &it.assignment })?.rerun?.rerun_id;
         }
         Body::ReportCheck(it) => {
             let lease = term.leases.last()?;

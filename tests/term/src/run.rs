@@ -172,7 +172,7 @@ impl Report {
             match self.commands.get(name) {
                 None => gaps.push(format!("{name} was never drawn")),
                 Some(tally) if tally.succeeded == 0 => {
-                    gaps.push(format!("{name} never succeeded: {}", tally.last_refusal))
+                    gaps.push(format!("{name} never succeeded: {}", tally.last_refusal));
                 }
                 Some(_) => {}
             }

@@ -130,7 +130,8 @@ impl Author {
                 | "criterion" | "topic" | "rights" | "from_provider" | "with_work",
                 _,
             )
-            | ("answer", Kind::String) => return None,
+            | ("answer", Kind::String)
+            | (_, Kind::Float | Kind::Double) => return None,
             (_, Kind::String) if field.is_list() => return None,
             ("term" | "text", Kind::String) if self.dice.chance(50) => return None,
             (_, Kind::String) => json!(NAME),
@@ -145,7 +146,6 @@ impl Author {
             (_, Kind::Message(it)) => self.fill_message(term, &it),
             (name, Kind::Int64) if name.ends_with("_at_ms") => json!(self.date(&[1, 2])),
             (name, Kind::Int64) if name.ends_with("_ms") => json!(DAY_MS),
-            (_, Kind::Float | Kind::Double) => return None,
             _ => json!(self.dice.pick(&[0, 1, 1, 2])),
         })
     }

@@ -45,6 +45,7 @@ impl Author {
         self.send(INSTRUCTOR, body)
     }
 
+    #[expect(clippy::similar_names, reason = "`team` and `term` are both the usual words")]
     pub(super) fn change_teams(&mut self, term: &Term) -> Option<()> {
         let user = self.cell(term, |_| true)?.user;
         let team_set = TEAM_SET;

@@ -29,20 +29,20 @@ impl Author {
             7 => it.group = self.dice.pick(&GROUPS).into(),
             8 => it.lock_at_ms = self.dice.chance(60).then(|| self.date(&[-1, 1, 3])),
             9 | 10 if self.has(Feature::Sections) => {
-                it.sections = Vec::from_iter(self.dice.chance(70).then(|| self.dice.pick(&SECTIONS).into()))
+                it.sections = Vec::from_iter(self.dice.chance(70).then(|| self.dice.pick(&SECTIONS).into()));
             }
             11 if self.has(Feature::Teams) => {
                 it.team_set = if it.team_set.is_empty() { TEAM_SET.into() } else { String::new() }
             }
             12 if self.has(Feature::Formulas) => {
-                it.prerequisite = self.dice.pick(&["count(homework >= 50) >= 1", "total < 60", ""]).into()
+                it.prerequisite = self.dice.pick(&["count(homework >= 50) >= 1", "total < 60", ""]).into();
             }
             13 if self.has(Feature::Anonymous) => {
                 it.anonymous_grading = true;
                 it.post_manually = true;
             }
             14 if self.has(Feature::Retakes) => {
-                it.retake = it.retake.is_none().then(|| message!(Retake { allowance: "tokens", units: 1_u32 }))
+                it.retake = it.retake.is_none().then(|| message!(Retake { allowance: "tokens", units: 1_u32 }));
             }
             9..16 => it.late_rule = self.dice.chance(80).then(|| self.late_rule()),
             _ => {
@@ -66,7 +66,7 @@ impl Author {
             }
             4 | 5 if self.has(Feature::Allowances) => policy.late_days = self.dice.below(5),
             6 | 7 if self.has(Feature::Missing) => {
-                policy.missing_percent = self.dice.pick(&[None, Some(0), Some(2500), Some(5000)])
+                policy.missing_percent = self.dice.pick(&[None, Some(0), Some(2500), Some(5000)]);
             }
             8..11 if self.has(Feature::Formulas) => self.add_recipe(&mut policy),
             11 if self.dice.chance(50) => policy.allowances.first_mut()?.units = 1 + self.dice.below(3),

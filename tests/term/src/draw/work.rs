@@ -110,7 +110,7 @@ impl Author {
             }
             _ => {
                 settings.due =
-                    Some(v1::OverriddenDate { at_ms: self.dice.chance(90).then(|| self.date(&[-2, -1, 1, 3])) })
+                    Some(v1::OverriddenDate { at_ms: self.dice.chance(90).then(|| self.date(&[-2, -1, 1, 3])) });
             }
         }
         self.send(INSTRUCTOR, command!(SetOverride { assignment, user, section, settings, reason }))

@@ -61,16 +61,15 @@ fn leaving(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let state = judge.dice.pick(&[EnrollmentState::Inactive, EnrollmentState::Deleted]);
     let away = before.with(command!(UpdateEnrollment { user, state: state as i32 }))?.after_step(step)?;
     let enrollment = read!(before, INSTRUCTOR, get_student { user })?.enrollment?;
-    let back = away.with(match state {
-        EnrollmentState::Inactive => {
-            command!(UpdateEnrollment { user, state: EnrollmentState::Active as i32, lower: step.consents() })
-        }
-        _ => command!(Enroll {
+    let back = away.with(if state == EnrollmentState::Inactive {
+        command!(UpdateEnrollment { user, state: EnrollmentState::Active as i32, lower: step.consents() })
+    } else {
+        command!(Enroll {
             user,
             r#type: EnrollmentType::Student,
             section: enrollment.section,
             more_sections: enrollment.more_sections
-        }),
+        })
     })?;
     compare(judge, affected.map_or("nothing happens", |_| step.name()), user, before.now_ms, after, &back)
 }

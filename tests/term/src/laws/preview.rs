@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use prost::Message as _;
 use serde_json::json;
 
-use super::moves::Total;
+use super::differs::Total;
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Difference, Origin};
 use crate::class::{INSTRUCTOR, LIMITED_TA, STUDENTS, TA};
@@ -78,13 +78,13 @@ fn rule_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         {
             return None;
         }
-        let moves = both.is_none_or(|(old, new)| new.compare_share(old).is_ne());
+        let differs = both.is_none_or(|(old, new)| new.compare_share(old).is_ne());
         let falls = |old: crate::book::Grade| {
             change.new.map_or(old.attempt > 0 && old.origin != Origin::Missing, |new| new.compare_share(old).is_lt())
         };
-        moved += u32::from(moves);
+        moved += u32::from(differs);
         posted_down += u32::from(change.old.is_some_and(|old| old.posted && falls(old)));
-        if moves || both.is_some_and(|(old, new)| new.frozen && !old.frozen) {
+        if differs || both.is_some_and(|(old, new)| new.frozen && !old.frozen) {
             let is_shown = listed.contains(&change.cell)
                 || judge
                     .except(after.is_anonymous(change.cell.assignment), "anonymous work appears only in the counts");
