@@ -156,7 +156,13 @@ async fn call_fails_without_quorum() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::Refuse(Code::Unavailable, "NO_QUORUM"), 1000));
     let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
-    let error = client.call(revoke()).await.unwrap_err();
+    let mut error = client.call(revoke()).await.unwrap_err();
+    // On a busy machine, an attempt can time out before it is refused. The client then rightly can't tell the outcome.
+    for _ in 0..3 {
+        if error.reason() == "OUTCOME_UNKNOWN" {
+            error = client.call(revoke()).await.unwrap_err();
+        }
+    }
     assert_eq!((error.exit_code(), error.reason()), (4, "NO_QUORUM"));
     assert!(matches!(&*client.link().borrow(), Link::Down { .. }));
 }

@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use prost::Message as _;
 use serde_json::json;
 
-use super::differs::Total;
+use super::moves::Total;
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Difference, Origin};
 use crate::class::{INSTRUCTOR, LIMITED_TA, STUDENTS, TA};
