@@ -31,6 +31,8 @@ async function serve(port, certificate, key) {
     // Each start has a new key.
     jwks: { keys: [generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' })] },
     features: { deviceFlow: { enabled: true } },
+    // The default of a minute is too short on a busy machine.
+    ttl: { AuthorizationCode: 600 },
     claims: { openid: ['sub'], profile: ['name', 'preferred_username', 'student_number', 'groups'], email: ['email'] },
     findAccount: (_, id) => ({
       accountId: id,
