@@ -68,7 +68,7 @@ fn only_meetings_of_the_guest_admit_guests() {
     for (slug, sections) in [("lab", vec![]), ("lab-a", vec!["A".to_owned()])] {
         class
             .create_work("ines", slug, |it| {
-                (it.submission_types, it.sections) = (vec![SubmissionType::None.into()], sections)
+                (it.submission_types, it.sections) = (vec![SubmissionType::None.into()], sections);
             })
             .unwrap();
     }
