@@ -263,10 +263,7 @@ mod tests {
         };
         let later = Hello { epoch: 7, incarnation: "j".into(), ..identity(1) };
         let reason = stops(later.clone()).expect("it stops");
-        assert!(
-            reason.contains("recovered without this node") && reason.contains("Keep its data"),
-            "{reason}"
-        );
+        assert!(reason.contains("recovered without this node") && reason.contains("Keep its data"), "{reason}");
         assert_eq!(stops(Hello { node: 9, ..later.clone() }), None, "node 9 is nobody that it knows");
         assert_eq!(stops(Hello { cluster_id: "d".into(), ..later.clone() }), None, "of another cluster");
         assert_eq!(stops(Hello { epoch: 1, ..later }), None, "of its own time");
