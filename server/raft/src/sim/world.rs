@@ -37,6 +37,8 @@ const FIRST_EPOCH: u64 = 1;
 const MIN_FAULTS: u64 = 3;
 /// If the fault phase has had too few faults or steps, it is repeatedly extended by this amount.
 const PHASE_EXTENSION_MS: u64 = 2_000;
+/// A run that still has too few steps after this much extra time fails, instead of never ending.
+const MAX_PHASE_EXTENSION_MS: u64 = 600_000;
 /// The healing timeout is multiplied by this factor in runs with membership changes.
 const CHURN_TIMEOUT_FACTOR: u64 = 2;
 /// The maximum number of times that the healing timeout is renewed. It is only renewed if the shortest log has grown.
@@ -230,6 +232,7 @@ impl<M: Machine> World<M> {
         }
         self.run_until(end, |_| false)?;
         while !self.has_enough_activity() {
+            ensure(self.now < end + MAX_PHASE_EXTENSION_MS, || format!("no node runs: {}", self.why_no_progress()))?;
             self.run_until(self.now + PHASE_EXTENSION_MS, |_| false)?;
         }
         self.heal()?;
@@ -322,6 +325,8 @@ impl<M: Machine> World<M> {
         let damaged = node.disk.is_damaged();
         ensure(damaged || node.failure_expected, || format!("node {id} does not start: {error}"))?;
         node.beyond_repair = damaged;
+        // A fault that has passed doesn't excuse the next refusal.
+        node.failure_expected = node.disk.will_fail();
         self.checks.counters.starts_refused += 1;
         self.log_event(|| format!("node {id} refuses to start: {error}"));
         if !damaged {
