@@ -12,7 +12,8 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use lectern_lms::lookup;
+use lectern_lms::{StoreExt as _, Table, lookup};
+use lectern_proto::internal::v1::ClusterRecord;
 
 use super::age::Damage;
 use super::error::io_error;
@@ -98,8 +99,8 @@ impl<'a> PendingBackup<'a> {
     ) -> Result<Self, BackupError> {
         let source = Source::acquire(data_dir)?;
         let manifest = initial_manifest(&source, repository.next_id()?, data_dir)?;
-        let previous = repository.manifest_or_newest(None).ok().map(|previous| previous.cluster_id);
-        let other_cluster = previous.filter(|id| *id != manifest.cluster_id && !manifest.predecessor_ids.contains(id));
+        let previous = repository.manifest_or_newest(None).ok().filter(|previous| !manifest.continues(previous));
+        let other_cluster = previous.map(|previous| previous.cluster_id).filter(|id| *id != manifest.cluster_id);
         let is_suspect = repository.is_suspect() || Damage::Repository.is_noted(data_dir);
         let known = if reread { BTreeMap::new() } else { known_files(repository, &source)? };
         let files = list_state_files(&source.directory)?;
@@ -167,14 +168,19 @@ impl<'a> PendingBackup<'a> {
 fn initial_manifest(source: &Source, id: String, data_dir: &Path) -> Result<Manifest, BackupError> {
     let (state, cluster) = open_state(source)?;
     let meta = state.meta()?;
-    let predecessor_ids = lookup::predecessors(&state.newest())?;
+    let tables = state.newest();
+    let mut predecessors = BTreeMap::new();
+    for id in lookup::predecessors(&tables)? {
+        let restored: Option<ClusterRecord> = tables.record(Table::Cluster, id.as_bytes())?;
+        predecessors.extend(restored.map(|restored| (id, restored.now_ms)));
+    }
     Ok(Manifest {
         format: manifest::FORMAT,
         id,
         created_at_ms: Timestamp::now().as_millisecond(),
         version: env!("CARGO_PKG_VERSION").into(),
         cluster_id: source.identity.cluster_id.clone(),
-        predecessor_ids,
+        predecessors,
         data_dir: std::path::absolute(data_dir).ok().map(|path| path.display().to_string()),
         epoch: source.identity.epoch,
         node: source.identity.node,
@@ -191,7 +197,7 @@ fn initial_manifest(source: &Source, id: String, data_dir: &Path) -> Result<Mani
 }
 
 /// Opens the state and reads its cluster record. Fails if the state is empty or belongs to another cluster.
-fn open_state(source: &Source) -> Result<(StateDb, lectern_proto::internal::v1::ClusterRecord), BackupError> {
+fn open_state(source: &Source) -> Result<(StateDb, ClusterRecord), BackupError> {
     let no_state_error =
         || BackupError::Node("this node has no state yet; start it, and back it up when it has a leader".into());
     if !source.directory.join("CURRENT").is_file() {

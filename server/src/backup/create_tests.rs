@@ -201,6 +201,21 @@ fn restore_creates_new_single_node_cluster() {
 }
 
 #[test]
+fn drill_from_old_backup_replaces_no_newer_one() {
+    let node = Fixture::new(1);
+    node.back_up();
+    let drill = node.restore_to("drill").unwrap();
+    let (cluster_id, now_ms) = (node.cluster_id.clone(), 1_790_086_400_000);
+    let next_day = ClusterRecord { cluster_id, feature_level: 1, now_ms, founded_at_ms: 1 };
+    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY, encode(&next_day))]);
+    let real = node.back_up().manifest;
+    let of_drill = create(&drill, &node.repository(), PASSPHRASE, false).unwrap();
+    assert_eq!(of_drill.other_cluster, Some(real.cluster_id));
+    let pruned = prune(&node.repository(), PASSPHRASE, 1, None).unwrap();
+    assert_eq!((pruned.clusters, pruned.backups.contains(&real.id)), (2, false));
+}
+
+#[test]
 fn restores_backup_taken_during_writes() {
     let node = Fixture::new(lectern_lms::levels::FLOOR);
     let state_of = |data: &DataDir| StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();

@@ -1,7 +1,7 @@
 //! Tells the clusters in a repository apart.
 //!
 //! A restore gives a cluster a new id, so the backups of one installation can have several ids. Together they form a
-//! *lineage*. A cluster that is still backed up after a copy of it was restored, as in a drill, keeps its own lineage.
+//! *lineage*. A cluster keeps its own lineage if it has a backup that its restored copy lacks, as after a drill.
 
 use super::BackupError;
 use super::manifest::Manifest;
@@ -28,15 +28,11 @@ impl Lineage {
     }
 
     /// Groups backups, which must be ordered oldest first.
-    fn group(mut older: Vec<Manifest>) -> Vec<Self> {
+    fn group(backups: Vec<Manifest>) -> Vec<Self> {
         let mut lineages: Vec<Self> = Vec::new();
-        while let Some(backup) = older.pop() {
-            let replaces_it = |lineage: &Self| {
-                lineage.newest().predecessor_ids.contains(&backup.cluster_id)
-                    && !older.iter().any(|earlier| lineage.includes(&earlier.cluster_id))
-            };
+        for backup in backups.into_iter().rev() {
             let own = lineages.iter().position(|lineage| lineage.includes(&backup.cluster_id));
-            match own.or_else(|| lineages.iter().position(replaces_it)) {
+            match own.or_else(|| lineages.iter().position(|lineage| lineage.newest().continues(&backup))) {
                 Some(position) => lineages[position].backups.push(backup),
                 None => lineages.push(Self { backups: vec![backup] }),
             }
@@ -68,15 +64,20 @@ mod tests {
     use super::super::manifest::tests::sample;
     use super::*;
 
-    /// Each letter is a backup of that cluster. B was restored from A.
+    /// Each letter is a backup of that cluster. B was restored from the second backup, and D from the first.
     fn group(clusters: &str) -> Vec<String> {
-        let backup = |cluster: char| Manifest {
+        let backup = |(cluster, state_time_ms): (char, i64)| Manifest {
             cluster_id: cluster.into(),
-            predecessor_ids: if cluster == 'B' { vec!["A".into()] } else { Vec::new() },
+            state_time_ms,
+            predecessors: match cluster {
+                'B' => [("A".into(), 2)].into(),
+                'D' => [("A".into(), 1)].into(),
+                _ => [].into(),
+            },
             ..sample("id")
         };
         let letters = |lineage: Lineage| lineage.backups.into_iter().map(|backup| backup.cluster_id).collect();
-        Lineage::group(clusters.chars().map(backup).collect()).into_iter().map(letters).collect()
+        Lineage::group(clusters.chars().zip(1..).map(backup).collect()).into_iter().map(letters).collect()
     }
 
     #[test]
@@ -84,5 +85,6 @@ mod tests {
         assert_eq!(group("AAEE"), ["EE", "AA"]);
         assert_eq!(group("AAEBB"), ["BBAA", "E"]);
         assert_eq!(group("ABAB"), ["BB", "AA"], "both clusters are alive");
+        assert_eq!(group("AAD"), ["D", "AA"], "the drill lacks the second backup's data");
     }
 }

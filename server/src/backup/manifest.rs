@@ -1,5 +1,7 @@
 //! The manifest, which lists a backup's files. It also records which node was backed up, and at which log entry.
 
+use std::collections::BTreeMap;
+
 use lectern_lms::{from_hex, to_hex};
 use serde::{Deserialize, Serialize};
 
@@ -18,9 +20,10 @@ pub(super) struct Manifest {
     /// The version of the program that created the backup.
     pub(super) version: String,
     pub(super) cluster_id: String,
-    /// The clusters that this one was restored from. Empty in backups from before release 0.4.0.
+    /// The clusters that this one was restored from, each with the cluster time of its restored state. Empty in backups
+    /// from before release 0.4.0.
     #[serde(default)]
-    pub(super) predecessor_ids: Vec<String>,
+    pub(super) predecessors: BTreeMap<String, i64>,
     /// The node's data directory, where a verification leaves its result.
     #[serde(default)]
     pub(super) data_dir: Option<String>,
@@ -72,6 +75,11 @@ impl Manifest {
     /// Returns the total size of the backup's files.
     pub(super) fn bytes(&self) -> u64 {
         self.files.iter().map(|file| file.bytes).sum()
+    }
+
+    /// Returns true if this backup's cluster was restored from `other`, or from a later backup of the same cluster.
+    pub(super) fn continues(&self, other: &Self) -> bool {
+        self.predecessors.get(&other.cluster_id).is_some_and(|restored_ms| *restored_ms >= other.state_time_ms)
     }
 
     /// Decodes the hash chain. Returns `None` if it is malformed.
@@ -135,7 +143,7 @@ pub(super) mod tests {
             created_at_ms: 1_790_000_000_000,
             version: "0.1.0".into(),
             cluster_id: "C".into(),
-            predecessor_ids: Vec::new(),
+            predecessors: BTreeMap::new(),
             data_dir: None,
             epoch: 1,
             node: 2,
