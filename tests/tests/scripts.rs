@@ -434,6 +434,22 @@ fn copied_cluster_uses_its_own_data() {
 }
 
 #[test]
+fn copy_of_running_cluster_does_not_start() {
+    let dir = tempfile::tempdir().expect("a temporary folder");
+    let (first, copy) = (dir.path().join("first"), dir.path().join("copy"));
+    let cluster = |command: &str, folder: &Path| {
+        script("cluster", &[command, "--nodes", "1", "--dir", folder.to_str().expect("UTF-8")])
+    };
+    cluster("start", &first).ok();
+    cluster("stop", &first).ok();
+    assert!(Command::new("cp").arg("-R").args([&first, &copy]).status().expect("cp runs").success());
+    cluster("start", &first).ok();
+    let refused = cluster("start", &copy);
+    cluster("stop", &first).ok();
+    assert!(refused.code == 1 && refused.stderr.contains("is in use by another program"), "{refused:?}");
+}
+
+#[test]
 fn scripts_reject_invalid_arguments() {
     for (name, args) in [
         ("cluster", &["dance"][..]),

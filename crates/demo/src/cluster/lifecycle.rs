@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{Read as _, Seek as _, SeekFrom};
+use std::net::TcpStream;
 use std::time::Duration;
 
 use super::Cluster;
@@ -128,6 +129,11 @@ impl Cluster {
         let daemon = self.node(node);
         let log_offset = fs::metadata(daemon.log()).map_or(0, |log| log.len());
         if !daemon.is_running() {
+            // Another cluster's answers would look like this node's. A copy of the folder even has the same cluster id.
+            let address = self.client_address(node)?;
+            if TcpStream::connect(&address).is_ok() {
+                return fail(format!("node {node} can't start: its address {address} is in use by another program"));
+            }
             self.make_paths_relative(node)?;
             daemon.start(&mut self.server()?.run(&self.config_path(node)))?;
         }
