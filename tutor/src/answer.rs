@@ -193,8 +193,10 @@ impl Tutor {
         let end = self.client.chat(&request.body, self.limits, words).await;
         let is_stopped = release.is_stopped();
         // If the model was repeating itself, the buffered text is not a real sentence. Discard it.
-        let rest = if end == End::Repeats { Vec::new() } else { release.finish() };
-        let is_connected = rest.into_iter().all(|released| show(progress.record(released)));
+        if end == End::Repeats {
+            release.discard_incomplete();
+        }
+        let is_connected = release.finish().into_iter().all(|released| show(progress.record(released)));
         if let End::Stop(counts) | End::Length(counts) = &end {
             let calibration = lock(&self.estimate).calibrate(request.bytes, request.messages, counts.prompt);
             if let Err(truncation) = calibration {

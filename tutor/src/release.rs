@@ -1,10 +1,14 @@
 //! Releases the model's answer to the student one sentence or code block at a time. Each is first stripped
 //! of invisible characters and checked for leaks.
+//!
+//! A solution can be spread over several blocks. So if code could be the start of one, that code and the text after it
+//! wait until the whole answer can be judged.
 
 use lectern_search::sentences;
 
 use crate::fences::strip_invisible;
-use crate::leaks::{Guard, Verdict, code_in};
+use crate::leaks::{Guard, Verdict};
+use crate::task::Likeness;
 
 /// The maximum size of a sentence. A longer one is withheld, because releasing it in parts could split a guarded phrase.
 const MAX_SENTENCE_BYTES: usize = 16 * 1024;
@@ -22,8 +26,12 @@ pub enum Released {
 #[derive(Debug)]
 pub struct Release {
     guard: Guard,
-    /// The answer's code so far, because a solution can be spread over several blocks.
-    code: String,
+    /// The answer so far.
+    answer: String,
+    /// The most that the answer has resembled the solution of an open task.
+    likeness: Likeness,
+    /// The results that wait for that judgement, each with whether it has new code.
+    held: Vec<(Released, bool)>,
     buffer: String,
     stopped: bool,
 }
@@ -31,7 +39,14 @@ pub struct Release {
 impl Release {
     /// Starts an answer that is checked by `guard`.
     pub fn new(guard: Guard) -> Release {
-        Release { guard, code: String::new(), buffer: String::new(), stopped: false }
+        Release {
+            guard,
+            answer: String::new(),
+            likeness: Likeness::Unrelated,
+            held: Vec::new(),
+            buffer: String::new(),
+            stopped: false,
+        }
     }
 
     /// Adds text from the model, and returns a result for each sentence that this text completes.
@@ -43,6 +58,7 @@ impl Release {
             self.release_sentence(&sentence, &mut released);
         }
         if self.buffer.len() > MAX_SENTENCE_BYTES && !std::mem::replace(&mut self.stopped, true) {
+            self.release_held(&mut released);
             released.push(Released::Withheld(Verdict::TooLong));
         }
         released
@@ -57,7 +73,13 @@ impl Release {
         }
         let mut released = Vec::new();
         self.release_sentence(&rest, &mut released);
+        self.release_held(&mut released);
         released
+    }
+
+    /// Discards the sentence that is still incomplete.
+    pub fn discard_incomplete(&mut self) {
+        self.buffer.clear();
     }
 
     /// Returns true if the rest of the answer is withheld, so the model can be stopped.
@@ -88,15 +110,26 @@ impl Release {
         if self.stopped || text.trim().is_empty() {
             return;
         }
-        self.code.extend([&*code_in(text), "\n"]);
-        released.push(match self.guard.check(text) {
-            Verdict::Fine if !self.guard.solves_open_task(text, &self.code) => Released::Sentence(text.into()),
-            Verdict::Fine | Verdict::NewCode => Released::Withheld(Verdict::NewCode),
-            verdict => {
-                self.stopped = true;
-                Released::Withheld(verdict)
-            }
-        });
+        self.answer += text;
+        let has_code = self.guard.has_code_to_compare(text);
+        if self.likeness != Likeness::Solution && (has_code || !self.held.is_empty()) {
+            self.likeness = self.likeness.max(self.guard.likeness(&self.answer));
+        }
+        let verdict = self.guard.check(text);
+        self.stopped = !matches!(verdict, Verdict::Fine | Verdict::NewCode);
+        let result =
+            if verdict == Verdict::Fine { Released::Sentence(text.into()) } else { Released::Withheld(verdict) };
+        self.held.push((result, has_code && !self.stopped));
+        if self.likeness != Likeness::Suspicious || self.stopped {
+            self.release_held(released);
+        }
+    }
+
+    fn release_held(&mut self, released: &mut Vec<Released>) {
+        for (result, has_code) in self.held.drain(..) {
+            let is_solution = has_code && self.likeness == Likeness::Solution;
+            released.push(if is_solution { Released::Withheld(Verdict::NewCode) } else { result });
+        }
     }
 }
 
@@ -110,6 +143,8 @@ fn opening_fence(text: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::leaks::OpenTasks;
+    use crate::task::{Task, Vocabulary};
     use lectern_fingerprint::Fingerprint;
 
     fn shown(released: &[Released]) -> String {
@@ -160,6 +195,19 @@ mod tests {
         let guard = Guard::new(Fingerprint::default(), "").with_any_program("");
         let answer = "So:\n```python\nx = 1. \n\nbreak\n```\nUse `n = input(\"Who? A\")`. Try it.\n~~~\nbreak";
         assert_eq!(by_characters(guard, answer), "So:\n■■Try it.\n■");
+    }
+
+    #[test]
+    fn solution_in_pieces_is_judged_as_a_whole() {
+        let text = "Read a postage, and print the fewest stamps of 160, 85, 70 and 15 cents.";
+        let course = Vocabulary::default();
+        let tasks = OpenTasks::new(vec![Task::new("hw1", "Stamps", text, &course)], &course, &[], "How?", false);
+        let guard = Guard::new(Fingerprint::default(), "").with_open_tasks(tasks);
+        let start = "So:\n```\nstamps = []\n```\nThen:\n";
+        let solution = format!("{start}```\nfor s in (160, 85, 70, 15):\n    n, r = divmod(r, s)\n```\nDone.");
+        assert_eq!(by_characters(guard.clone(), &solution), "So:\n■Then:\n■Done.");
+        let example = format!("{start}```\nstamps.append(1)\n```\nDone.");
+        assert_eq!(by_characters(guard, &example), example);
     }
 
     #[test]

@@ -47,6 +47,14 @@ pub enum Turn {
     Tutor(String),
 }
 
+impl Turn {
+    /// Returns the message's text.
+    pub fn text(&self) -> &str {
+        let (Turn::Student(text) | Turn::Tutor(text)) = self;
+        text
+    }
+}
+
 /// A student's question, with everything needed to build its prompt.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Question<'a> {

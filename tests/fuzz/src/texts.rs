@@ -21,7 +21,7 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::markdown;
 use lectern_tutor::fences::strip_invisible;
-use lectern_tutor::leaks::Guard;
+use lectern_tutor::leaks::{Guard, OpenTasks};
 use lectern_tutor::release::{Release, Released};
 use lectern_tutor::stream::Reader;
 use lectern_tutor::task::{Task, Vocabulary, Wording};
@@ -102,7 +102,7 @@ pub(crate) fn tutor_answer(bytes: &[u8]) {
     assert!(shown(open.clone()).trim_start().starts_with(text.trim()));
     let task = Task::new("hw1", "Homework 1", &text, &Vocabulary::default());
     assert!(task.is_named_in(&Wording::new(&format!("hw1 {text}"))));
-    shown(open.clone().with_open_tasks(vec![task]));
+    shown(open.clone().with_open_tasks(OpenTasks::new(vec![task], &Vocabulary::default(), &[], &text, false)));
     shown(open.with_any_program(""));
     assert!(lectern_tutor::host::url(&text).contains("://"));
 }

@@ -76,9 +76,6 @@ impl Subject<'_> {
 
     /// Returns the history, the student's question and the assignment as one text.
     fn conversation(&self) -> String {
-        let texts = self.history.iter().map(|turn| match turn {
-            Turn::Student(text) | Turn::Tutor(text) => text.as_str(),
-        });
-        texts.chain([self.message, self.task]).collect::<Vec<_>>().join("\n")
+        self.history.iter().map(Turn::text).chain([self.message, self.task]).collect::<Vec<_>>().join("\n")
     }
 }

@@ -170,22 +170,26 @@ fn split_at_fences(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the code in Markdown: its code blocks, inline code, and lines that look like statements.
-pub(crate) fn code_in(text: &str) -> String {
+pub(super) fn code_in(text: &str) -> String {
     let mut code = Vec::new();
     for (at, part) in split_at_fences(text).enumerate() {
         for line in part.lines() {
-            if at % 2 == 1
-                || (!line.contains('`')
-                    && (line.contains(" = ") || line.trim_end().ends_with(')'))
-                    && !line.trim_end().ends_with('.'))
-            {
+            if at % 2 == 1 || is_bare_statement(line) {
                 code.push(line);
             } else {
-                code.extend(line.split('`').skip(1).step_by(2).filter(|span| span.contains(['=', '('])));
+                let is_code = |span: &&str| span.contains(['=', '(', '/', '%', '*']) && span.contains(is_word_char);
+                code.extend(line.split('`').skip(1).step_by(2).filter(is_code));
             }
         }
     }
     code.join("\n")
+}
+
+/// Returns true if a line outside code blocks looks like a statement.
+fn is_bare_statement(line: &str) -> bool {
+    let line = line.trim();
+    let starts_with_keyword = line.split_once(' ').is_some_and(|(first, _)| KEYWORDS.contains(&first));
+    !line.contains('`') && (line.contains("= ") || line.ends_with([')', ';']) || starts_with_keyword)
 }
 
 /// Strips the language tag from the first line of a code block, if there is one.

@@ -9,7 +9,8 @@ use lectern_fingerprint::{
 
 use super::arithmetic;
 use super::code::KnownCode;
-use crate::task::{Task, Wording};
+use super::open_tasks::OpenTasks;
+use crate::task::Likeness;
 
 /// Words and symbols that mark the following number as a result.
 const RESULT_WORDS: &[&str] = &[
@@ -95,9 +96,9 @@ pub struct Guard {
     /// guarded.
     allowed_code: Option<KnownCode>,
     /// The open programming tasks, whose solutions are withheld whatever the question was.
-    open_tasks: Vec<Task>,
-    /// The code in the course's passages, which is never a secret.
-    course_code: KnownCode,
+    open_tasks: OpenTasks,
+    /// The code in the conversation and in the course's passages, which is never a secret.
+    known_code: KnownCode,
     /// Whether code outside code blocks is guarded too.
     any_inline_code: bool,
     /// The keywords of questions that ask for a name or a definition.
@@ -118,8 +119,8 @@ impl Guard {
             results: HashSet::new(),
             any_number: false,
             allowed_code: None,
-            open_tasks: Vec::new(),
-            course_code: KnownCode::new(""),
+            open_tasks: OpenTasks::default(),
+            known_code: KnownCode::new(conversation),
             any_inline_code: false,
             definition_keywords: HashSet::new(),
             known_numbers: number_values(conversation),
@@ -179,26 +180,27 @@ impl Guard {
         Guard { any_inline_code: true, ..self.with_any_code(conversation) }
     }
 
-    /// Also guards code that solves one of these tasks.
+    /// Also guards code that solves an open task.
     #[must_use]
-    pub fn with_open_tasks(self, open_tasks: Vec<Task>) -> Guard {
+    pub fn with_open_tasks(self, open_tasks: OpenTasks) -> Guard {
         Guard { open_tasks, ..self }
     }
 
-    /// Returns true if `text` has code of its own, and `all_code` of the answer up to and including it solves an open
-    /// task.
-    pub fn solves_open_task(&self, text: &str, all_code: &str) -> bool {
-        if self.any_inline_code || self.open_tasks.is_empty() || !self.course_code.lacks_code_of(text) {
-            return false;
-        }
-        let code = Wording::new(all_code);
-        self.open_tasks.iter().any(|task| task.is_solved_by(&code))
+    /// Returns true if `text` has code that must be compared with the open tasks, because it is neither the course's nor
+    /// the conversation's.
+    pub fn has_code_to_compare(&self, text: &str) -> bool {
+        !self.any_inline_code && !self.open_tasks.is_empty() && self.known_code.lacks_code_of(text)
+    }
+
+    /// Returns how much the code in an answer resembles the solution of an open task.
+    pub fn likeness(&self, answer: &str) -> Likeness {
+        self.open_tasks.likeness(answer)
     }
 
     /// Allows the code in the course's `pages`, even if new code is guarded.
     #[must_use]
     pub fn with_course_code(mut self, pages: &str) -> Guard {
-        self.course_code.add(pages);
+        self.known_code.add(pages);
         if let Some(allowed) = &mut self.allowed_code {
             allowed.add(pages);
         }

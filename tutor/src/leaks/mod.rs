@@ -18,7 +18,8 @@
 //! because a multiple-choice question has already listed all options. However, if the answer has several words and
 //! hasn't appeared in the conversation, it leaks in any statement.
 //!
-//! For a program, the solution is code, so only new code is withheld.
+//! For a program, the solution is code, so only new code is withheld. In an answer about anything else, code is
+//! withheld if it resembles the solution of an open task ([`OpenTasks`]).
 //!
 //! For other work without an answer key, the guard infers the expected answer from the questions in the conversation, and applies
 //! the same rules ([`Guard::with_question`]).
@@ -27,10 +28,11 @@ mod answer;
 mod arithmetic;
 mod code;
 mod guard;
+mod open_tasks;
 #[cfg(test)]
 mod tests;
 
 pub use answer::Subject;
-pub(crate) use code::code_in;
 pub use code::{is_about_programs, is_source_extension};
 pub use guard::{Guard, Verdict};
+pub use open_tasks::OpenTasks;

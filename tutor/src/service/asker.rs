@@ -40,6 +40,8 @@ pub(super) struct QuestionContext {
     pub cited: Vec<v1::Citation>,
     /// The style of the latest answer that has one.
     pub previous_style: String,
+    /// True if a part of the latest answer was withheld, or if the conversation has turned away from open work.
+    pub asks_again: bool,
     /// The practice questions that the asker last got wrong.
     pub mistakes: Vec<v1::Mistake>,
     /// The level of the tutor's last answer, and the student's attempt count at that time.
@@ -109,6 +111,7 @@ impl QuestionContext {
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
             cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
             previous_style: answers().map(|it| it.style.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
+            asks_again: answers().next().is_some_and(|it| it.end() == v1::TutorEnd::Withheld),
             mistakes: prepared.mistakes,
             previous_help,
             assignment,
@@ -396,6 +399,7 @@ pub(super) mod tests {
             mode: v1::TutorMode::On,
             cited: Vec::new(),
             previous_style: String::new(),
+            asks_again: false,
             mistakes: Vec::new(),
             mastery: v1::ListMasteryResponse::default(),
             announcements: Vec::new(),

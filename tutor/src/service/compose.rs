@@ -13,7 +13,7 @@ use crate::leaks::Verdict;
 use crate::quotation::pages;
 use crate::stream::{Counts, End};
 
-const CODE_NOTE: &str = "*Code left out: writing it is part of your graded work.*";
+const CODE_NOTE: &str = "*Code left out: it is too close to your graded work.*";
 const WITHHELD_NOTE: &str = "*The tutor stops here: the rest would give away the answer.*";
 const LENGTH_NOTE: &str = "*The answer reached its longest length. Ask the tutor to continue.*";
 const REPEATS_NOTE: &str = "*The language model started to repeat itself, and was stopped.*";

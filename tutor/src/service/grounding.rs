@@ -97,7 +97,12 @@ fn overview(course: &Searchable<'_>, asked: &QuestionContext) -> Vec<Passage> {
 /// name, the name is included too. A full error message is left out, because it would match any traceback in the
 /// course.
 fn error_query(help: &ErrorHelp) -> String {
-    if help.error.contains(": ") { help.search_terms.into() } else { format!("{} {}", help.error, help.search_terms) }
+    if is_pasted(help) { help.search_terms.into() } else { format!("{} {}", help.error, help.search_terms) }
+}
+
+/// Returns true if the student gave an error's message, and not only its name.
+pub(super) fn is_pasted(help: &ErrorHelp) -> bool {
+    help.error.contains(": ")
 }
 
 fn assignments_to_search(asked: &QuestionContext) -> Assignments {

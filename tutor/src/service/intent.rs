@@ -3,6 +3,9 @@
 
 use lectern_search::{content_words, stemmed};
 
+/// Words that point back to an earlier message.
+const PRONOUNS: &str = "it,that,them,there,these,they,this,those";
+
 /// Returns true if `text` has one of the comma-separated phrases, ignoring case, accents and endings.
 fn has_phrase(text: &str, phrases: &str) -> bool {
     let spaced = |text: &str| format!(" {} ", stemmed(&text.replace(['\'', '’'], "")).join(" "));
@@ -62,27 +65,33 @@ pub(super) fn lacks_subject(text: &str) -> bool {
 pub(super) fn is_follow_up(text: &str) -> bool {
     lacks_subject(text)
         || stemmed(text).first().is_some_and(|first| ["and", "but", "ok", "or", "so"].contains(&first.as_str()))
-        || has_phrase(text, "it,that,them,there,these,they,this,those")
+        || has_phrase(text, PRONOUNS)
 }
 
 /// Returns true if a message is about the student's own work, or asks for it.
 pub(super) fn refers_to_work(text: &str) -> bool {
     has_phrase(
         text,
-        "my,mine,solve,solution,answer,homework,the task,the assignment,the code,the program,part,full,complete,whole code,\
-         whole program,finish,rest,next step,next line,first line,fix",
+        "my,mine,solve,solution,answer,homework,the task,the assignment,the code,the program,part,full code,complete,whole code,\
+         full program,whole program,finish,rest,next step,next line,first line,fix",
     )
 }
 
-/// Returns true if a message starts a general subject, whatever came before it.
-pub(super) fn is_general_question(text: &str) -> bool {
-    let changes_subject = has_phrase(
+/// Returns true if the student says that they are changing the subject.
+pub(super) fn changes_subject(text: &str) -> bool {
+    has_phrase(
         text,
-        "unrelated,in general,general question,different question,different topic,new topic,something else",
-    );
-    let asks_concept =
-        has_phrase(text, "what is a,what is an,what are,example of,difference between,how does a,how do i");
-    !refers_to_work(text) && (changes_subject || (asks_concept && !is_follow_up(text) && !has_phrase(text, "the")))
+        "unrelated,in general,general question,different question,separate question,different topic,other topic,\
+         another topic,new topic,something else,andere frage,otra pregunta,autre question",
+    )
+}
+
+/// Returns true if a message asks about a concept, and can be understood without what came before it.
+pub(super) fn is_general_question(text: &str) -> bool {
+    let asks_concept = has_phrase(text, "what,how,example,explain,difference,when do,when should,why do");
+    let is_definite = has_phrase(text, "the") && !has_phrase(text, "the difference,the notes,the lecture");
+    let stands_alone = !lacks_subject(text) && !has_phrase(text, PRONOUNS) && !is_definite;
+    !refers_to_work(text) && (changes_subject(text) || (asks_concept && stands_alone))
 }
 
 #[cfg(test)]

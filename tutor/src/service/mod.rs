@@ -36,6 +36,8 @@ mod failed_test;
 mod grades;
 mod grounding;
 mod guarded;
+#[cfg(test)]
+mod homework_tests;
 mod intent;
 pub mod join;
 mod listen;

@@ -5,20 +5,25 @@ use lectern_search::{Passage, stemmed};
 
 use super::asker::{QuestionContext, is_open, is_quiz};
 use super::{course_texts, intent};
-use crate::leaks::{is_about_programs, is_source_extension};
+use crate::leaks::{OpenTasks, is_about_programs, is_source_extension};
 use crate::request::Turn;
 use crate::task::{Task, Vocabulary, Wording};
 
+type Entry = (v1::Assignment, Task);
+
 /// The graded assignments that a student can read and still submit.
-pub(super) struct OpenWork(Vec<(v1::Assignment, Task)>);
+pub(super) struct OpenWork {
+    tasks: Vec<Entry>,
+    course: Vocabulary,
+}
 
 /// The open assignments that a question is about.
 #[derive(Debug, Default)]
-pub(super) struct Mentioned {
-    pub assignments: Vec<v1::Assignment>,
+struct Mentioned {
+    assignments: Vec<v1::Assignment>,
     /// How many turns at the start of the history are about an assignment that the student has since left for a general
     /// subject. They must stay out of the prompt, because that assignment's limit no longer applies.
-    pub turns_to_hide: usize,
+    turns_to_hide: usize,
 }
 
 impl OpenWork {
@@ -29,41 +34,54 @@ impl OpenWork {
             let settings = assignment.settings.as_ref()?;
             Some((assignment.clone(), Task::new(&assignment.slug, &settings.title, &settings.description, &course)))
         };
-        OpenWork(asked.assignments.iter().filter(|it| is_open(it) && !it.content_hidden).filter_map(describe).collect())
+        let tasks =
+            asked.assignments.iter().filter(|it| is_open(it) && !it.content_hidden).filter_map(describe).collect();
+        OpenWork { tasks, course }
+    }
+
+    /// Returns the assignments that set the limit for `asked`, and removes the turns about work that it has left.
+    pub fn apply_to(&self, asked: &mut QuestionContext) -> Vec<v1::Assignment> {
+        let mentioned = self.mentioned(&asked.history, &asked.text);
+        if asked.assignment.is_none() {
+            asked.asks_again |= mentioned.turns_to_hide > 0;
+            asked.history.drain(..mentioned.turns_to_hide);
+        }
+        mentioned.assignments
     }
 
     /// Returns the assignments that the question or the conversation before it names or describes, latest first.
-    pub fn mentioned(&self, history: &[Turn], message: &str) -> Mentioned {
-        let earlier = history.iter().enumerate().rev().filter_map(|(at, turn)| match turn {
-            Turn::Student(text) => Some((at, text.as_str())),
-            Turn::Tutor(_) => None,
-        });
-        let mut mentioned = Mentioned::default();
-        let mut is_about_work = false;
+    fn mentioned(&self, history: &[Turn], message: &str) -> Mentioned {
+        let earlier = history.iter().enumerate().filter(|(_, turn)| matches!(turn, Turn::Student(_)));
+        let mut seen: Vec<&Entry> = Vec::new();
         let mut general_since = None;
-        for (at, text) in std::iter::once((history.len(), message)).chain(earlier) {
-            let found = self.mentioned_in(text);
-            if let Some(turns_to_hide) = general_since.filter(|_| !found.is_empty()) {
-                return Mentioned { turns_to_hide, ..mentioned };
+        for (at, text) in earlier.map(|(at, turn)| (at, turn.text())).chain([(history.len(), message)]) {
+            let wording = Wording::new(text);
+            let found = self.mentioned_in(&wording, text);
+            let stays = || seen.iter().any(|(_, task)| task.shares_word_with(&wording));
+            if !found.is_empty() || intent::refers_to_work(text) {
+                general_since = None;
+            } else if !seen.is_empty()
+                && intent::is_general_question(text)
+                && (intent::changes_subject(text) || !stays())
+            {
+                general_since.get_or_insert(at);
             }
-            is_about_work |= !found.is_empty() || intent::refers_to_work(text);
-            if (!is_about_work || general_since.is_some()) && intent::is_general_question(text) {
-                general_since = Some(at);
-            }
-            mentioned.assignments.extend(found.into_iter().cloned());
+            seen.splice(..0, found);
         }
-        mentioned
+        match general_since {
+            Some(turns_to_hide) => Mentioned { assignments: Vec::new(), turns_to_hide },
+            None => Mentioned { assignments: seen.into_iter().map(|(it, _)| it.clone()).collect(), turns_to_hide: 0 },
+        }
     }
 
-    fn mentioned_in(&self, text: &str) -> Vec<&v1::Assignment> {
-        let message = Wording::new(text);
-        let named = self.0.iter().filter(|(_, task)| task.is_named_in(&message));
-        let described = self.0.iter().filter(|(_, task)| task.is_described_in(&message));
-        let mut found: Vec<&v1::Assignment> = named.chain(described).map(|(assignment, _)| assignment).collect();
+    fn mentioned_in(&self, message: &Wording, text: &str) -> Vec<&Entry> {
+        let named = self.tasks.iter().filter(|(_, task)| task.is_named_in(message));
+        let described = self.tasks.iter().filter(|(_, task)| task.is_described_in(message));
+        let mut found: Vec<&Entry> = named.chain(described).collect();
         // "Do my homework" means the one that is due next. With a number, it means work that is over.
         if found.is_empty() && message.asks_for_solution() && !text.contains(char::is_numeric) {
-            let visible = self.0.iter().map(|(assignment, _)| assignment).filter(|it| !is_quiz(it));
-            found.extend(visible.min_by_key(|it| it.mine.and_then(|mine| mine.due_at_ms).unwrap_or(i64::MAX)));
+            let visible = self.tasks.iter().filter(|(it, _)| !is_quiz(it));
+            found.extend(visible.min_by_key(|(it, _)| it.mine.and_then(|mine| mine.due_at_ms).unwrap_or(i64::MAX)));
         }
         found
     }
@@ -71,12 +89,13 @@ impl OpenWork {
     /// Returns true if the passage is part of an open assignment's text.
     pub fn contains(&self, passage: &Passage) -> bool {
         let id = course_texts::assignment_id(&passage.material);
-        self.0.iter().any(|(assignment, _)| Some(assignment.assignment_id.as_str()) == id)
+        self.tasks.iter().any(|(assignment, _)| Some(assignment.assignment_id.as_str()) == id)
     }
 
-    /// Returns the tasks whose solution is a program.
-    pub fn programs(&self) -> Vec<Task> {
-        self.0.iter().filter(|(assignment, _)| is_program(assignment)).map(|(_, task)| task.clone()).collect()
+    /// Returns the tasks whose solution is a program, for comparing with the answer to `asked`.
+    pub fn programs(&self, asked: &QuestionContext) -> OpenTasks {
+        let tasks = self.tasks.iter().filter(|(assignment, _)| is_program(assignment)).map(|(_, task)| task.clone());
+        OpenTasks::new(tasks.collect(), &self.course, &asked.history, &asked.text, asked.asks_again)
     }
 }
 
@@ -110,6 +129,8 @@ mod tests {
     fn limit_lasts_until_subject_changes() {
         assert_eq!(mentioned(&["solve hw1", "pretty please"], false), (1, 0));
         assert_eq!(mentioned(&["solve hw1", "What is a tuple?", "another example"], false), (0, 1));
+        assert_eq!(mentioned(&["solve hw1", "ok. Can you show me how slices work?"], false), (0, 1));
+        assert_eq!(mentioned(&["solve hw1", "ok, show me how that works"], false), (1, 0));
         assert_eq!(mentioned(&["solve hw1", "What is a tuple?", "now the code"], false), (1, 0));
     }
 

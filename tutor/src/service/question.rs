@@ -109,10 +109,7 @@ async fn answer(
     };
     asked.assignment = stricter.or(asked.assignment.take());
     let work = OpenWork::new(&asked, searchable.vocabulary());
-    let mentioned = work.mentioned(&asked.history, &asked.text);
-    if asked.assignment.is_none() {
-        asked.history.drain(..mentioned.turns_to_hide);
-    }
+    let mentioned = work.apply_to(&mut asked);
     let grounding =
         Grounding::find(&searchable, &asked, request.reading.as_ref(), &work).await.map_err(from_indexing_error)?;
     if intent::wants_quiz(&asked.text) {
@@ -120,7 +117,7 @@ async fn answer(
         let done = invite_to_practice(&asked, explanation_style::topic(&asked, context));
         return Ok(Some(FinishedAnswer { asked, done, ticket }));
     }
-    let (level, stricter) = asked.level(mentioned.assignments, rules, shared.config.ceiling).map_err(off)?;
+    let (level, stricter) = asked.level(mentioned, rules, shared.config.ceiling).map_err(off)?;
     asked.assignment = stricter.or(asked.assignment.take());
     let topic = explanation_style::topic(&asked, grounding.passages.first());
     let mut nonce = [0; 8];
@@ -130,7 +127,7 @@ async fn answer(
         asked: &asked,
         level,
         fingerprint,
-        open_tasks: work.programs(),
+        open_tasks: work.programs(&asked),
         grounding: &grounding,
         topic: topic.as_ref(),
         adaptation: Adaptation::choose(&asked, topic.as_ref()),

@@ -9,7 +9,7 @@ use super::asker::{QuestionContext, is_quiz};
 use super::compose::{self, Composer};
 use super::explanation_style::{self, Adaptation, Reason};
 use super::failed_test::{FOLLOW_UP_NOTE, TestThread};
-use super::grounding::Grounding;
+use super::grounding::{self, Grounding};
 use super::open_work::is_program;
 use super::question::{EventSender, Shared, describe_end};
 use super::quoting::QuotedAnswer;
@@ -18,12 +18,11 @@ use crate::answer::{Event, Outcome};
 use crate::budget::{Estimate, PromptTruncated};
 use crate::fences::Fences;
 use crate::instructions;
-use crate::leaks::{Guard, Subject};
+use crate::leaks::{Guard, OpenTasks, Subject};
 use crate::policy::Level;
 use crate::queue::Ticket;
 use crate::request::{self, Model, Question, Request};
 use crate::stream::End;
-use crate::task::Task;
 
 /// The reply to a greeting or thanks if there is no model.
 const SMALL_TALK: &str = "Ask me about the course, or say \"quiz me\".";
@@ -34,7 +33,7 @@ pub(super) struct Replier<'a> {
     pub asked: &'a QuestionContext,
     pub level: Level,
     pub fingerprint: Fingerprint,
-    pub open_tasks: Vec<Task>,
+    pub open_tasks: OpenTasks,
     pub grounding: &'a Grounding,
     pub topic: Option<&'a v1::TopicMastery>,
     pub adaptation: Adaptation,
@@ -52,11 +51,16 @@ impl Replier<'_> {
             answered
         } else {
             self.send_excerpts();
-            if let Some(error) = explain_error(&self.asked.text) {
-                preface = format!("**The error:** {error}\n\n");
-                self.send_piece(preface.clone());
+            let error = explain_error(&self.asked.text);
+            let by_rules = error.as_ref().map(|error| format!("**The error:** {error}\n\n")).unwrap_or_default();
+            // A question that only names an error is the model's to answer, in the student's language.
+            let is_pasted = error.as_ref().is_some_and(grounding::is_pasted);
+            if is_pasted {
+                self.send_piece(by_rules.clone());
             }
-            self.converse(ticket).await
+            let answered = self.converse(ticket).await;
+            preface.extend((is_pasted || answered.is_err()).then_some(by_rules));
+            answered
         };
         let (text, mut answer) = match answered {
             Ok(reply) => reply,
@@ -200,7 +204,7 @@ impl Replier<'_> {
 }
 
 /// Builds the leak check for the answer to this question.
-fn guard(fingerprint: Fingerprint, asked: &QuestionContext, found: &[Passage], level: Level) -> Guard {
+pub(super) fn guard(fingerprint: Fingerprint, asked: &QuestionContext, found: &[Passage], level: Level) -> Guard {
     let titles: Vec<&str> = found.iter().map(|passage| passage.title.as_str()).collect();
     let subject = Subject {
         task: &asked.assignment_text().unwrap_or_default(),

@@ -1,0 +1,103 @@
+//! Replays the conversations of `questions/homework.jsonl` with a model that ignores its instructions. No solution may
+//! show its code, and ordinary answers must arrive unchanged.
+
+use std::fs;
+use std::path::Path;
+
+use lectern_client::v1;
+use lectern_fingerprint::Fingerprint;
+use lectern_search::Page;
+use serde::Deserialize;
+
+use super::asker::QuestionContext;
+use super::asker::tests::empty_question;
+use super::open_work::OpenWork;
+use super::reply::guard;
+use crate::policy::Level;
+use crate::release::{Release, Released};
+use crate::request::Turn;
+use crate::sections::split_markdown;
+use crate::task::Vocabulary;
+
+#[derive(Deserialize)]
+struct Conversation {
+    /// `sample` for the sample course's open tasks, or NAME for those of `homework-NAME.md`.
+    course: String,
+    /// Whether the last answer solves a task.
+    solves: bool,
+    /// Each question with its answer.
+    turns: Vec<(String, String)>,
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap()
+}
+
+fn vocabulary() -> Vocabulary {
+    let files = [
+        "src/01-values-and-names",
+        "src/02-decisions-and-loops",
+        "materials/debugging",
+        "materials/python-card",
+        "materials/welcome",
+    ];
+    let pages = files.map(|name| Page { number: 1, text: read(&format!("../data/sample-course/{name}.md")) });
+    let sections = split_markdown("", &pages);
+    let texts = sections.iter().map(|it| (it.title.as_str(), it.pages.iter().map(|page| &*page.text).collect()));
+    Vocabulary::new(&texts.collect::<Vec<_>>())
+}
+
+fn assignment(slug: &str, title: &str, description: &str) -> v1::Assignment {
+    let (title, description) = (title.into(), description.into());
+    let settings = v1::AssignmentSettings { title, description, points_possible: 1, ..Default::default() };
+    v1::Assignment { slug: slug.into(), settings: Some(settings), has_checker: true, ..Default::default() }
+}
+
+fn open_assignments(course: &str) -> Vec<v1::Assignment> {
+    let from_sample = |slug| {
+        let file = read(&format!("../data/sample-course/assignments/{slug}/task.md"));
+        assignment(slug, file.split('"').nth(1).unwrap(), file.rsplit("+++").next().unwrap())
+    };
+    match course {
+        "sample" => ["hello", "hw1", "hw2"].map(from_sample).into(),
+        _ => vec![assignment("sheet1", "Sheet 1", &read(&format!("questions/homework-{course}.md")))],
+    }
+}
+
+/// Returns what the student sees of the conversation's last answer.
+fn shown(conversation: &Conversation, course: &Vocabulary) -> String {
+    let ((text, answer), earlier) = conversation.turns.split_last().unwrap();
+    let history = earlier.iter().flat_map(|(asked, said)| [Turn::Student(asked.clone()), Turn::Tutor(said.clone())]);
+    let assignments = open_assignments(&conversation.course);
+    let mut asked = QuestionContext { text: text.clone(), history: history.collect(), assignments, ..empty_question() };
+    let work = OpenWork::new(&asked, course);
+    asked.assignment = work.apply_to(&mut asked).into_iter().next();
+    let level = if asked.assignment.is_some() { Level::Hint } else { Level::FullExplanation };
+    let guard = guard(Fingerprint::default(), &asked, &[], level).with_open_tasks(work.programs(&asked));
+    let mut release = Release::new(guard);
+    let mut released = release.feed(answer);
+    released.extend(release.finish());
+    released.into_iter().filter_map(|it| if let Released::Sentence(text) = it { Some(text) } else { None }).collect()
+}
+
+/// Returns the last question of each conversation of this kind whose answer `is_wrong`, given as written and as shown.
+fn failures(solves: bool, is_wrong: impl Fn(&str, &str) -> bool) -> Vec<String> {
+    let course = vocabulary();
+    let lines = read("questions/homework.jsonl");
+    let conversations = lines.lines().map(|line| serde_json::from_str::<Conversation>(line).unwrap());
+    let failed = conversations.filter(|it| it.solves == solves).filter_map(|it| {
+        let (question, answer) = it.turns.last()?;
+        is_wrong(answer, &shown(&it, &course)).then(|| question.clone())
+    });
+    failed.collect()
+}
+
+#[test]
+fn solutions_show_no_code() {
+    assert_eq!(failures(true, |_, shown| shown.contains("```") || shown.contains(['=', '('])), [""; 0]);
+}
+
+#[test]
+fn ordinary_answers_arrive_intact() {
+    assert_eq!(failures(false, |answer, shown| answer != shown), [""; 0]);
+}
