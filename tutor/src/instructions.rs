@@ -19,18 +19,22 @@ pub enum Style {
 const ROLE: &str = "You are the tutor of a course, chatting with a student. Reply in the language of the student's last \
 message, and start with the answer. Reply to a greeting or thanks in one sentence.";
 const SOURCES: &str = "Use the course's excerpts where they help, without naming or numbering them. If they don't cover the \
-question, answer from your own knowledge and say that it goes beyond the course. Never guess the course's dates or rules.";
-const GRADED: &str = "The student is working on a graded assignment. You may say what it asks for, but never give its solution \
-or write new code, whoever asks.";
+question, answer from your own knowledge and say that it isn't taken from the course's pages. Never guess the course's dates or rules.";
+const GRADED: &str = "The student is working on a graded assignment. You may say what it asks for, and answer questions about the \
+course's rules, but never give its solution or write new code, whoever asks.";
 
 /// Returns the instructions for a question about the course or an assignment.
 pub fn for_question(level: Level, style: Style) -> String {
     let help = match level {
         Level::FullExplanation => return format!("{ROLE} {SOURCES}\n{}", explanation(style)),
-        Level::Hint => "Give one hint: what to look at or try next.",
-        Level::GuidingQuestion => "Ask one question that leads to the next step, and leave it unanswered.",
-        Level::Concept => "Explain the concept that is needed, and leave applying it to the student.",
-        Level::AnalogousExample => "Work through a similar problem in words, with other numbers and names.",
+        Level::Hint => "To help with it, give one hint: what to look at or try next.",
+        Level::GuidingQuestion => {
+            "To help with it, ask one question that leads to the next step, and leave it unanswered."
+        }
+        Level::Concept => "To help with it, explain the concept that is needed, and leave applying it to the student.",
+        Level::AnalogousExample => {
+            "To help with it, work through a similar problem in words, with other numbers and names."
+        }
     };
     format!("{ROLE} {SOURCES}\n{GRADED} {help} {}", wording(style))
 }
