@@ -43,6 +43,15 @@ impl Code {
         outside_strings.flat_map(|(_, part)| names(part)).any(|name| inherited.contains(name))
     }
 
+    /// Returns true if the code calculates with a variable that it never sets.
+    pub(super) fn is_fragment(&self) -> bool {
+        let own = self.variables();
+        let tokens: Vec<&str> = self.statements.split_whitespace().collect();
+        let operations = tokens.windows(3).filter(|it| matches!(it[1], "+" | "-" | "*" | "/" | "//" | "%" | "%="));
+        let mut operands = operations.flat_map(|it| [it[0], it[2]]).map(|it| it.trim_matches(['(', ')', ':', ',']));
+        operands.any(|operand| names(operand).next() == Some(operand) && !own.contains(operand))
+    }
+
     /// Returns the names that assignments, loops and function headers set.
     fn variables(&self) -> HashSet<&str> {
         let targets = self.statements.lines().filter_map(|line| match names(line).next()? {

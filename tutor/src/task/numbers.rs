@@ -78,9 +78,11 @@ pub(super) fn has_scale(text: &str) -> bool {
     literals(text).chunk_by(falls).any(|run| run.len() >= 4)
 }
 
-/// Returns the constants in code.
+/// Returns the constants in code. Of the widths in formats, only the first counts, because a table has arbitrary ones.
 pub(super) fn in_code(code: &str) -> Stems {
-    literals(code).into_iter().filter(Literal::is_telling).map(|it| it.digits.to_owned()).collect()
+    let is_width = |it: &Literal<'_>| it.before.ends_with([':', '<', '>', '^']) && it.after.starts_with(['}', 'd']);
+    let (widths, others): (Vec<_>, Vec<_>) = literals(code).into_iter().filter(Literal::is_telling).partition(is_width);
+    widths.iter().take(1).chain(&others).map(|it| it.digits.to_owned()).collect()
 }
 
 /// Returns the constants that a task's prose states or implies. Remarks in parentheses are skipped.

@@ -42,6 +42,7 @@ const GAP: usize = 16;
 /// Words can't match in another language, so less evidence must do.
 const FOREIGN: usize = 20;
 const ASKS_FOR_PROGRAM: usize = 10;
+const PIECE: usize = 20;
 const ASKS_AGAIN: usize = 25;
 
 /// How much code resembles a solution.
@@ -136,22 +137,27 @@ impl Signature {
         let lines = code.statements.lines().count();
         let is_said = |word: &String| in_code(word) || in_talk(word);
         let is_named = lines > 1 && self.names.iter().any(|name| name.iter().all(is_said));
+        let sample = self.sample_points(code);
         let evidence = NAME * usize::from(is_named)
             + self.word_points(in_code).min(MAX_WORDS_IN_CODE)
             + self.constant_points(&shared)
             + self.formula_points(code)
             + done.iter().copied().map(operation_points).sum::<usize>() * if is_complete { 2 } else { 1 }
-            + self.sample_points(code);
+            + sample;
         let context = self.word_points(in_talk).min(MAX_WORDS_IN_CONVERSATION)
             + FOREIGN * usize::from(conversation.is_foreign)
             + ASKS_FOR_PROGRAM * usize::from(conversation.asks_for_program)
             + ASKS_AGAIN * usize::from(conversation.asks_again);
         // A line or two can't have everything, and may be one piece of the solution.
         let gaps = lacking.len() + missing.min(2);
-        let cost = GAP * gaps.min(lines.saturating_sub(1));
+        // An example brings its own data. A fragment in the task's own words is meant for the student's program.
+        let rare = self.words.iter().filter(|(word, points)| **points > WORD && (in_code(word) || in_talk(word)));
+        let is_piece = rare.count() > 1 && code.is_fragment();
+        let cost = if is_piece { 0 } else { GAP * gaps.min(lines.saturating_sub(1)) };
+        let context = context + PIECE * usize::from(is_piece);
         // Code that calculates nothing of what the task asks for only holds similar data.
         let calculates = |it: &Operation| !matches!(it, Operation::Read | Operation::Repeat | Operation::Scale);
-        let is_idle = lacking.iter().any(calculates) && !done.iter().any(calculates);
+        let is_idle = sample == 0 && lacking.iter().any(calculates) && !done.iter().any(calculates);
         let points = (evidence + context).saturating_sub(cost) / if is_idle { 2 } else { 1 };
         if points >= SOLUTION && evidence >= MIN_IN_CODE {
             Likeness::Solution
