@@ -10,6 +10,7 @@ use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use lectern_rpc::v1::watch_service_client::WatchServiceClient;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
 use lectern_tests::{Class, Cluster, wait};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request};
@@ -21,6 +22,9 @@ const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x0
 
 /// Opens `count` connections that send a valid HTTP/2 preface and then stay idle.
 fn open_idle_connections(address: &str, count: usize) -> Vec<TcpStream> {
+    // An ordinary user's limit on open files starts at 1,024, which is too few.
+    let maximum = getrlimit(Resource::Nofile).maximum;
+    setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum }).expect("the limit can rise to its maximum");
     let connect = |_| {
         let mut stream = TcpStream::connect(address).expect("the node accepts");
         stream.write_all(PREFACE).expect("the preface is sent");

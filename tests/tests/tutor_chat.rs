@@ -35,7 +35,7 @@ fn follow_ups_keep_dialogue_and_passages() {
     tutored.fake().set_reply(answer("Gladly."));
     assert_eq!(follow_up(&tutored, "thanks!")["body"], "Gladly.");
     let body = |question| ask(&tutored, question)["body"].to_string();
-    assert!(body("Was ist ein KeyError?").starts_with("\"Gladly."));
+    assert!(body("Was bedeutet KeyError?").starts_with("\"Gladly."));
     assert!(body("KeyError: 'a'").starts_with("\"**The error:**"));
     assert_eq!(ask(&tutored, "¿Qué es un bucle?")["body"], "Gladly.\n\n*Not from your course.*");
 }
