@@ -68,6 +68,8 @@ pub struct Attempt {
     pub due_ms: Option<i64>,
     /// The result of the tests or the quiz.
     pub result: Option<Raw>,
+    /// Whether `result` only helps to select the best attempt, and never becomes the score.
+    pub is_ungraded: bool,
     /// Whether the late deduction from `result` is waived.
     pub waived: bool,
     /// The maximum number of allowance units, such as late days, that may be spent on this attempt.
@@ -444,7 +446,8 @@ impl Work {
         };
         let of_counted = |source, raw| Given { source, attempt: counted.number, raw, waived: counted.waived };
         let result = if self.is_averaged() { self.mean(|_, entered| entered).map(Raw::Points) } else { counted.result };
-        let result = self.results.zip(result).map(|(source, raw)| of_counted(source, raw));
+        let result =
+            self.results.zip(result).filter(|_| !counted.is_ungraded).map(|(source, raw)| of_counted(source, raw));
         let submitted = self.points_for_submitting.then(|| of_counted(Source::Submitting, Raw::Points(self.possible)));
         by_person.or(result).or(self.given).or(submitted)
     }

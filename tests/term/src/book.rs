@@ -203,19 +203,33 @@ impl Term {
     /// Returns the student and those who made an attempt with them. Attempt 0 stands for work that is missing.
     pub fn coauthors(&self, cell: Cell, attempt: u32) -> Vec<Name> {
         if attempt == 0 && self.is_team_work(cell.assignment) {
-            return self.teammates(cell.user).into_iter().collect();
+            let team = |user| self.graded_team(Cell { user, ..cell }).unwrap_or_else(|| self.current_team(user));
+            return team(cell.user).into_iter().filter(|other| team(other).contains(&cell.user)).collect();
         }
         let ids = self.attempts(cell).into_iter().filter(|it| it.attempt == attempt).flat_map(|it| it.member_user_ids);
         ids.filter_map(|id| self.ids.student(&id)).filter(|it| *it != cell.user).chain([cell.user]).collect()
     }
 
-    /// Returns the student, their team, and everybody they have submitted with.
+    /// Returns the team that was graded for work without a submission.
+    fn graded_team(&self, cell: Cell) -> Option<Vec<Name>> {
+        let ids = self.records_of::<GradeRecord>(Table::Grades, cell).pop()?.member_user_ids;
+        (!ids.is_empty()).then(|| ids.iter().filter_map(|id| self.ids.student(id)).collect())
+    }
+
+    fn current_team(&self, user: Name) -> Vec<Name> {
+        let mut teams = self.records::<TeamRecord>(Table::Teams, &[]).into_iter().map(|it| it.member_user_ids);
+        let ids = teams.find(|ids| ids.contains(&self.ids.users[user]));
+        ids.map_or(vec![user], |ids| ids.iter().filter_map(|id| self.ids.student(id)).collect())
+    }
+
+    /// Returns the student, their team, and everybody they have submitted or been graded with.
     pub fn teammates(&self, user: Name) -> BTreeSet<Name> {
         let teams = self.records::<TeamRecord>(Table::Teams, &[]).into_iter().map(|it| it.member_user_ids);
         let team_work = self.assignments(|it| !it.team_set.is_empty());
-        let attempts = team_work.into_iter().flat_map(|assignment| self.attempts(Cell { assignment, user }));
+        let graded = team_work.iter().filter_map(|&assignment| self.graded_team(Cell { assignment, user })).flatten();
+        let attempts = team_work.iter().copied().flat_map(|assignment| self.attempts(Cell { assignment, user }));
         let all = teams.chain(attempts.map(|it| it.member_user_ids)).filter(|ids| ids.contains(&self.ids.users[user]));
-        all.flatten().filter_map(|id| self.ids.student(&id)).chain([user]).collect()
+        all.flatten().filter_map(|id| self.ids.student(&id)).chain(graded).chain([user]).collect()
     }
 }
 

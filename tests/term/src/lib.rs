@@ -59,7 +59,7 @@ mod tables;
 mod term;
 
 pub use laws::{Law, Violation};
-pub use run::{Finding, Options, Report, play, replay};
+pub use run::{Finding, Options, Report, play, replay, trace};
 pub use shrink::shrink;
 pub use story::{ParseError, Story};
 

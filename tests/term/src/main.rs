@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 
 use clap::Parser;
-use lectern_term::{Law, Options, Report, play, replay, shrink};
+use lectern_term::{Law, Options, Report, play, replay, shrink, trace};
 
 /// With fewer terms, a rare command or check may be missing by chance.
 const TERMS_FOR_COVERAGE: u64 = 200;
@@ -37,6 +37,9 @@ struct Arguments {
     /// Print how often each command, check and exception occurred
     #[arg(long)]
     counts: bool,
+    /// Print the refusals and the changed grades of each step of a story
+    #[arg(long, requires = "stories")]
+    trace: bool,
     /// Replay these stories instead of drawing terms
     stories: Vec<PathBuf>,
 }
@@ -49,6 +52,9 @@ fn main() -> ExitCode {
         let read = || -> Result<_, Box<dyn Error>> { Ok(std::fs::read_to_string(path)?.parse()?) };
         match read() {
             Ok(story) => {
+                if arguments.trace {
+                    println!("{}", trace(&story, options).join("\n"));
+                }
                 for violation in replay(&story, options) {
                     println!("{}: {}\n  {}", path.display(), violation.title, violation.detail);
                     holds = false;
@@ -70,7 +76,11 @@ fn explore(arguments: &Arguments, options: Options) -> bool {
     let mut report = Report::default();
     let mut terms = 0;
     while arguments.terms.map_or(started.elapsed().as_secs() / 60 < arguments.minutes, |wanted| terms < wanted) {
-        play(first.wrapping_add(terms), options, &mut report);
+        let seed = first.wrapping_add(terms);
+        // A long run shows its failures at once. The stories follow at the end, when the shortest of each is known.
+        for title in play(seed, options, &mut report) {
+            eprintln!("seed {seed} breaks {title}");
+        }
         terms += 1;
     }
     if arguments.counts {

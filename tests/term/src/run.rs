@@ -1,6 +1,6 @@
 //! Plays a term step by step, checks the laws after each step, and collects what they find.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
@@ -138,8 +138,9 @@ impl Run {
     }
 }
 
-/// Plays the term that `seed` draws, and adds the result to `report`.
-pub fn play(seed: u64, options: Options, report: &mut Report) {
+/// Plays the term that `seed` draws, and adds the result to `report`. Returns the titles of its violations.
+pub fn play(seed: u64, options: Options, report: &mut Report) -> BTreeSet<String> {
+    let mut titles = BTreeSet::new();
     let mut run = Run::new(options);
     let mut author = Author::new(seed, &run.term);
     let mut story = Story::default();
@@ -148,11 +149,13 @@ pub fn play(seed: u64, options: Options, report: &mut Report) {
         let violations = run.check(&step, options.only, false, report);
         story.0.push(step);
         for violation in violations {
+            titles.insert(violation.title.clone());
             if report.findings.get(&violation.title).is_none_or(|known| known.story.0.len() > story.0.len()) {
                 report.findings.insert(violation.title.clone(), Finding { seed, violation, story: story.clone() });
             }
         }
     }
+    titles
 }
 
 /// Plays a written story, and returns its violations. After the last step, no check is left to chance.
@@ -162,6 +165,20 @@ pub fn replay(story: &Story, options: Options) -> Vec<Violation> {
     steps
         .flat_map(|(step, number)| run.check(step, options.only, number == story.0.len(), &mut Report::default()))
         .collect()
+}
+
+/// Plays a written story. Returns a line for each step, followed by its refusal or the grades that it changed.
+pub fn trace(story: &Story, options: Options) -> Vec<String> {
+    let mut run = Run::new(options);
+    let mut lines = Vec::new();
+    for step in &story.0 {
+        let Event { before, after, answer, .. } = run.step(step);
+        lines.push(format!("{} {} {}", step.seed, step.who, step.name()));
+        lines.extend(answer.err().map(|refused| format!("    refused: {}", refused.0)));
+        let changes = before.differences(&after);
+        lines.extend(changes.iter().map(|it| format!("    {:?}: {:?} -> {:?}", it.cell, it.old, it.new)));
+    }
+    lines
 }
 
 impl Report {

@@ -21,6 +21,12 @@ pub(crate) fn was_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
     at_ms < student.created_at_ms || student.absences.iter().any(covers)
 }
 
+/// Like [`was_away`], but ignores a return from below feature level 11, which doesn't say when the student had left.
+pub(crate) fn was_surely_away(student: &EnrollmentRecord, at_ms: i64) -> bool {
+    let has_left = student.absences.iter().any(|it| (1..=at_ms).contains(&it.from_ms));
+    at_ms < student.created_at_ms || (has_left && was_away(student, at_ms))
+}
+
 /// Returns true if somebody who has left the course, and may return, was still a student when the assignment was due.
 pub(crate) fn left_after_due(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
     let member = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();

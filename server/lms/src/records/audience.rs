@@ -208,8 +208,13 @@ fn sections_when_due<'a>(
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
     if student.former_sections.last().is_some_and(|former| former.until_ms > published_at_ms) {
         let inherited = extension::inherited(store, assignment, &student.user_id)?;
-        let decided_at_ms =
-            dates::configured_due_and_lock(assignment, &inherited).0.map(|due| due.max(published_at_ms));
+        let mut due_ms = dates::configured_due_and_lock(assignment, &inherited).0;
+        if levels::has_score_causes(store)? {
+            // The student's own due date may be earlier than that of their section.
+            let own = extension::of_student(store, assignment, &student.user_id)?;
+            due_ms = due_ms.into_iter().chain(dates::configured_due_and_lock(assignment, &own).0).min();
+        }
+        let decided_at_ms = due_ms.map(|due| due.max(published_at_ms));
         let former = decided_at_ms.and_then(|at_ms| student.former_sections.iter().find(|it| it.until_ms > at_ms));
         if let Some(former) = former {
             return Ok(former.section_ids.iter().collect());

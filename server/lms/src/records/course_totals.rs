@@ -12,7 +12,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::gradebook_rows::Row;
 use crate::records::outline::StoredOutline;
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, audience, dates, final_grade, lateness, submission};
+use crate::records::{anonymous, audience, dates, final_grade, lateness, make_ups, submission};
 use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, tables};
@@ -80,7 +80,11 @@ impl Ledger {
                 mark
             }
         };
-        self.assignments.iter().map(mark).collect()
+        let mut marks: Vec<Mark> = self.assignments.iter().map(mark).collect();
+        if self.edition == Edition::Current {
+            make_ups::drop_replaced(&self.assignments, &mut marks);
+        }
+        marks
     }
 
     /// Calculates a student's totals from their marks, one for each assignment.

@@ -68,7 +68,22 @@ pub(crate) fn of_student(
 ) -> StoreResult<OverrideSettings> {
     let (own, sections) = (read_settings(store, assignment, user_id)?, inherited(store, assignment, user_id)?);
     let extra_seconds = combine_extra(store, own.extra_seconds, sections.extra_seconds)?;
-    Ok(OverrideSettings { extra_seconds, ..merged(own, sections) })
+    let mut settings = OverrideSettings { extra_seconds, ..merged(own, sections) };
+    if (sections.due.is_some() || sections.lock.is_some())
+        && levels::has_score_causes(store)?
+        && let Some(record) = store.record(tables::Overrides, &key2(&assignment.assignment_id, user_id))?
+        && moved_at_ms(store, assignment, user_id)? > record.dates_moved_at_ms
+    {
+        // If the section got its dates afterwards, they overtake an extension that was meant to give more time.
+        let latest = merge_sections([own, sections]);
+        if record.due_is_later {
+            settings.due = latest.due;
+        }
+        if record.lock_is_later {
+            settings.lock = latest.lock;
+        }
+    }
+    Ok(settings)
 }
 
 /// Returns the extension that a student inherits from their sections.

@@ -55,7 +55,9 @@ pub(crate) fn open_work(
         let late_ms = rule.late_ms(due_ms, submitted_ms);
         let is_waived = cell.late_waived && cell.posted;
         let mut units = cell.late_days;
-        if submission.is_none() || (cell.late_waived && !cell.posted) {
+        // A frozen grade gives up its units once another attempt is graded.
+        let thaws = cell.frozen && submission.as_ref().is_some_and(|it| it.attempt != cell.graded_attempt);
+        if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
             let user_ids = late_terms::submitters(view.store, assignment, user_id)?;
             let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
             let key = |user_id: &String| (rule.settings.allowance.clone(), user_id.clone());
@@ -111,7 +113,9 @@ pub(crate) fn what_if(
         let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
         let is_on_paper = row.cell(assignment.number).attempts == 0
             && posted.as_ref().is_some_and(|it| !it.automatic && it.entered_score > 0);
-        if let Some(posted) = posted.filter(|it| is_on_paper || (it.frozen.is_some() && it.attempt > 0)) {
+        let counted = effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?;
+        let is_frozen = posted.as_ref().is_some_and(|it| it.frozen.is_some() && counted > 0 && it.attempt == counted);
+        if let Some(posted) = posted.filter(|_| is_on_paper || is_frozen) {
             mark.score = mark.score.max(Some(score - posted.points_deducted));
             mark.late &= !is_on_paper;
         }

@@ -110,6 +110,12 @@ pub(crate) fn is_typed(store: &dyn Store, assignment: &AssignmentRecord, record:
     })
 }
 
+/// Returns the deduction that a typed score had when the assignment was last worth `possible` points, if the points
+/// changed since and the score wasn't scaled. Setting the points back must restore that grade.
+pub(crate) fn unscaled_deduction(record: &GradeRecord, possible: i64) -> Option<i64> {
+    record.unscaled.filter(|it| it.points_possible == possible).map(|it| it.points_deducted)
+}
+
 /// Returns whether a grade is recalculated under the current grading rules. This is false for frozen grades, and for
 /// grades given below feature level 10.
 pub(crate) fn follows_rules(record: &GradeRecord) -> bool {

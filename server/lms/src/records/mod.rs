@@ -37,6 +37,7 @@ pub(crate) mod likeness;
 pub(crate) mod line_comments;
 pub(crate) mod link;
 pub(crate) mod mail;
+mod make_ups;
 pub(crate) mod marking;
 pub mod mastery;
 pub(crate) mod origin;

@@ -11,6 +11,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
+use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{
     anonymous, assigned_grader, audience, dates, grade, lateness, line_comments, marking, team, upload,
@@ -18,7 +19,7 @@ use crate::records::{
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::because;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, paging, tables};
 
 /// Returns a student's latest attempt.
 pub fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<SubmissionRecord>> {
@@ -102,6 +103,7 @@ pub fn to_proto(
         None => None,
     };
     Ok(v1::Submission {
+        late_days: late_days_used(view.store, assignment, &record)?,
         by_staff,
         team: anonymous::team(view, access, assignment, user_id, Some(&record))?,
         submitter: Some(anonymous::person(view, assignment, user_id)?),
@@ -116,7 +118,6 @@ pub fn to_proto(
         submitted_at_ms: record.submitted_at_ms,
         due_at_ms,
         late,
-        late_days: record.late_days,
         text: record.text,
         text_digest: record.text_digest,
         directory: record.directory,
@@ -126,6 +127,19 @@ pub fn to_proto(
         stamped_at_ms: record.stamped_at_ms,
         unconfirmed_at_ms: record.unconfirmed_at_ms,
     })
+}
+
+/// Returns the late days that an attempt takes from the student's balance. The record also holds days that only lower
+/// the deduction of a superseded or excused attempt, and those would reveal an unposted score.
+fn late_days_used(store: &dyn Store, assignment: &AssignmentRecord, record: &SubmissionRecord) -> StoreResult<u32> {
+    if record.late_days == 0 || !levels::has_score_causes(store)? {
+        return Ok(record.late_days);
+    }
+    let user_id = user_of(record.submitter.as_ref());
+    if effective_attempt::attempt(store, &assignment.assignment_id, user_id)? != record.attempt {
+        return Ok(0);
+    }
+    Ok(Row::read(store, &assignment.course_id, user_id)?.cell(assignment.number).late_days)
 }
 
 /// Converts a pledge to its API message, including the state of its upload.

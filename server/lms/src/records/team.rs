@@ -194,8 +194,8 @@ pub(crate) fn of_submission(
     to_proto(store, access, &team_at_submission).map(Some)
 }
 
-/// Returns the other students who share the given attempt with this student. For attempt 0, returns the other team
-/// members who have submitted nothing.
+/// Returns the other students who share the given attempt with this student. For attempt 0, returns the other
+/// members who have submitted nothing, of the team that was graded or else of the current team.
 pub(crate) fn co_submitters(
     store: &dyn Store,
     assignment_id: &str,
@@ -207,8 +207,10 @@ pub(crate) fn co_submitters(
     }
     let mut others = Vec::new();
     if attempt == 0 {
-        for other in member_ids(store, assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
-            if submission::attempts_used(store, assignment_id, &other)? == 0 {
+        for other in graded_team(store, assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
+            if submission::attempts_used(store, assignment_id, &other)? == 0
+                && graded_team(store, assignment_id, &other)?.iter().any(|member| member == user_id)
+            {
                 others.push(other);
             }
         }
@@ -223,6 +225,28 @@ pub(crate) fn co_submitters(
         }
     }
     Ok(others)
+}
+
+/// Returns the team that a student's work without a submission belongs to. Once it is graded, new teams don't change it.
+fn graded_team(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Vec<String>> {
+    let grade = store.record(tables::Grades, &key2(assignment_id, user_id))?.unwrap_or_default();
+    if grade.member_user_ids.is_empty() {
+        return Ok(member_ids(store, assignment_id, user_id)?.into_iter().collect());
+    }
+    Ok(grade.member_user_ids)
+}
+
+/// Returns the members to store with a person's grade for this attempt. A submission names its members itself.
+pub(crate) fn members_for_grade(
+    store: &dyn Store,
+    assignment_id: &str,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Vec<String>> {
+    if attempt > 0 || set_of(store, assignment_id)?.is_none() || !levels::has_score_causes(store)? {
+        return Ok(Vec::new());
+    }
+    graded_team(store, assignment_id, user_id)
 }
 
 /// Returns the members of all teams that this student has submitted the assignment with.

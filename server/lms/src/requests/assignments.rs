@@ -21,7 +21,6 @@ use crate::records::assignment_settings::{accepts_type, check_settings, format_d
 use crate::records::audience::{self, Headcount};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::former_students::FormerStudents;
-use crate::records::late_terms::Terms;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
@@ -29,6 +28,7 @@ use crate::records::{
     late_settings, late_work, lateness, policy, rubric, submission, team,
 };
 use crate::requests::{drafts, teams, uploads};
+use crate::rules::late_cost::Terms;
 use crate::rules::quizzes::closing;
 use crate::rules::{
     anonymity, audit, checks, deadline_sweep, formulas, missing, schedule, settle, starter_versions, stored_files,

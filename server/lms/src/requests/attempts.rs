@@ -8,9 +8,9 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::attempt_lock::{self, Lock};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
-use crate::records::{anonymous, assignment, grade, late_terms, queue, submission, team};
+use crate::records::{anonymous, assignment, grade, queue, submission, team};
 use crate::requests::rubrics;
-use crate::rules::{anonymity, audit, level9, settle, what_counts};
+use crate::rules::{anonymity, audit, late_cost, level9, settle, what_counts};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
@@ -127,13 +127,7 @@ pub(crate) fn choose_attempt(
         let user_id = tx.actor.user_id();
         let key = key3(&assignment.assignment_id, user_id, request.attempt);
         if let Some(chosen) = tx.store.record(tables::Submissions, &key)?.filter(|chosen| chosen.late) {
-            late_terms::require_lateness_paid(
-                &*tx.store,
-                &access.course,
-                &assignment,
-                user_id,
-                chosen.submitted_at_ms,
-            )?;
+            late_cost::require_lateness_paid(&tx.view(), &access.course, &assignment, user_id, chosen.submitted_at_ms)?;
         }
         (tx.actor.user_id().to_owned(), ChosenBy::Unspecified, String::new())
     };

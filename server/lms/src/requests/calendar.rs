@@ -59,17 +59,17 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
         let student = access.is_student().then(|| view.actor.user_id());
         // Skip assignments for other sections, unless the student has left such a section. Their calendar may still
         // have the date, so it must be listed as cancelled, like excused work.
-        if let Some(own) = access.enrollment.as_ref().filter(|_| access.is_student())
-            && !audience::has_left(&it, own)
-            && !audience::includes(view.store, &it, &own.user_id)?
-        {
+        let own = access.enrollment.as_ref().filter(|_| access.is_student());
+        let is_hidden = own.map(|own| audience::is_shown(view.store, &it, own)).transpose()? == Some(false);
+        if is_hidden && !own.is_some_and(|own| audience::has_left(&it, own)) {
             return Ok(());
         }
         let dates = match student {
             Some(user_id) => dates::effective(view.store, &access.course, &it, user_id)?,
             None => dates::with_override(view.store, &access.course, &it, &OverrideSettings::default())?,
         };
-        if dates.excused && !request.cancelled {
+        let is_exempt = dates.excused || is_hidden;
+        if is_exempt && !request.cancelled {
             return Ok(());
         }
         let shown = dates_to_show(&dates, request.all_kinds);
@@ -82,7 +82,7 @@ fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesR
         };
         for (kind, at_ms) in shown {
             let date = to_proto(&access.course, &it, kind, at_ms);
-            found.push(CalendarDate { submitted, cancelled: it.deleted || dates.excused, ..date });
+            found.push(CalendarDate { submitted, cancelled: it.deleted || is_exempt, ..date });
         }
         Ok(())
     })?;

@@ -12,7 +12,8 @@ use crate::records::allowances::{Account, Book};
 use crate::records::audience;
 use crate::records::course_totals::Ledger;
 use crate::records::quizzes::attempt;
-use crate::records::{anonymous, assignment, dates, final_grade, forecast, late_terms, submission};
+use crate::records::{anonymous, assignment, dates, final_grade, forecast, submission};
+use crate::rules::late_cost;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -87,7 +88,7 @@ fn is_open(
     }
     let is_on_paper = !assignment.settings.as_ref().is_some_and(dates::takes_submissions);
     let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
-    let unpaid = late_terms::unpaid_allowance(view.store, &access.course, assignment, user_id, &dates, view.now_ms)?;
+    let unpaid = late_cost::unpaid_allowance(view, &access.course, assignment, user_id, &dates, view.now_ms)?;
     Ok(is_on_paper || (!dates.is_past_lock(view.now_ms) && unpaid.is_none()))
 }
 

@@ -23,13 +23,13 @@ use crate::requests::{enrollments, zone_change};
 use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
-use crate::rules::{deadline_sweep, preview, purge, retention, settle, usage};
+use crate::rules::{deadline_sweep, missing, preview, purge, retention, settle, usage};
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, names, trail};
-use crate::store::{Order, Store, StoreExt, decode, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, decode, levels, limits, lookup, validate};
 
 /// The maximum grace period after a due date: one day.
 const MAX_GRACE_SECONDS: u32 = 24 * 60 * 60;
@@ -165,6 +165,12 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
         tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);
         write_audit(tx, &before, &course);
         let is_stricter = course.grace_seconds < before.grace_seconds && settle::is_active(&*tx.store)?;
+        // Deadlines that passed while the course was completed have had no effect yet.
+        let is_reopened = (before.state(), course.state()) == (CourseState::Completed, CourseState::Available)
+            && tx.context.feature_level >= levels::SCORE_CAUSES;
+        if is_reopened {
+            missing::schedule_all_sweeps(tx, &course.course_id)?;
+        }
         if course.grace_seconds > before.grace_seconds || is_stricter {
             deadline_sweep::sweep_assignments(tx, &course.course_id, None, |_| true)?;
         } else if course.time_zone != before.time_zone {

@@ -365,6 +365,9 @@ impl<'a> Gradebook<'a> {
         if own.is_none() && sections.is_empty() {
             return Ok(column.dates);
         }
+        if own.is_some() && !sections.is_empty() {
+            return Ok(dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?);
+        }
         let merged = extension::merged(own.unwrap_or_default(), extension::merge_sections(sections));
         Ok(dates::with_override(self.view.store, &self.access.course, assignment, &merged)?)
     }

@@ -28,6 +28,7 @@ use crate::records::course_totals::{self, Ledger};
 use crate::records::{
     anonymous, dates, effective_attempt, final_grade, forecast, grade, group, late_terms, late_work, lateness,
 };
+use crate::rules::late_cost;
 use crate::rules::settle;
 use crate::rules::team_grades::TeamGrade;
 use crate::store::hex::to_hex;
@@ -115,7 +116,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     response.groups =
         group::without_unpublished(ledger.groups, &assignment::only_visible(view.store, &access, ledger.assignments)?);
     response.policy = Some(ledger.policy);
-    if let Some(terms) = late_terms::Terms::of_caller(view, &access)? {
+    if let Some(terms) = late_cost::Terms::of_caller(view, &access)? {
         terms.add_to_grades(&mut response);
     }
     Ok(response)

@@ -23,7 +23,7 @@ use crate::records::{admission, assignment, attempt_lock, late_terms, submission
 use crate::requests::extensions;
 use crate::requests::uploads::{self, NewSession};
 use crate::rules::new_attempt::Work;
-use crate::rules::{pushes, stored_files, team_work, usage};
+use crate::rules::{late_cost, pushes, stored_files, team_work, usage};
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -208,11 +208,11 @@ fn require_unlocked(target: &SubmissionTarget, at_ms: i64) -> Result<()> {
 
 /// Returns true if work submitted at `at_ms` becomes a late-work request. This happens if the assignment has closed, or
 /// if the student's allowance (e.g. late days) doesn't cover the lateness.
-fn needs_consent(tx: &Tx<'_, '_>, target: &SubmissionTarget, at_ms: i64) -> StoreResult<bool> {
+fn needs_consent(tx: &Tx<'_, '_>, target: &SubmissionTarget, at_ms: i64) -> Result<bool> {
     let SubmissionTarget { access, assignment, dates, .. } = target;
     let user_id = tx.actor.user_id();
     Ok(dates.is_past_lock(at_ms)
-        || late_terms::unpaid_allowance(&*tx.store, &access.course, assignment, user_id, dates, at_ms)?.is_some())
+        || late_cost::unpaid_allowance(&tx.view(), &access.course, assignment, user_id, dates, at_ms)?.is_some())
 }
 
 fn require_attempts_left(tx: &Tx<'_, '_>, target: &SubmissionTarget) -> Result<()> {

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx};
-use crate::records::{effective_attempt, grade, late_terms};
+use crate::records::{effective_attempt, grade, late_terms, team};
 use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
@@ -191,6 +191,12 @@ fn build_record(
         typed_total: !new_grade.cause.is_person()
             && before.is_some_and(|it| it.typed_total && it.attempt == new_grade.attempt),
         own: new_grade.is_individual,
+        member_user_ids: team::members_for_grade(
+            &*tx.store,
+            &assignment.assignment_id,
+            &student.user_id,
+            new_grade.attempt,
+        )?,
         feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
         ..GradeRecord::default()
     })

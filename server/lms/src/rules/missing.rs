@@ -20,7 +20,7 @@ use crate::rules::{audit, deadline_sweep};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::words::trail;
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// How often to recheck students who are still taking a quiz.
 const QUIZ_RECHECK_MS: i64 = 60_000;
@@ -98,11 +98,28 @@ fn was_away_when_due(
     user_id: &str,
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
-    // Staff can set a due date that has already passed. Such a date still applies to the students who were enrolled
-    // when staff set it.
-    let set_at_ms = assignment.due_moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
-    let overdue_at_ms = dates.due_at_ms.map(|due| due.saturating_add(dates.grace_ms).max(set_at_ms));
-    Ok(overdue_at_ms.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms)))
+    Ok(overdue_at_ms(store, assignment, dates)?.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms)))
+}
+
+/// Returns true if a student who has a score for missing work must lose it, because the due date has moved to a time
+/// when they were not enrolled.
+pub(crate) fn is_moved_into_absence(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    dates: &EffectiveDates,
+    user_id: &str,
+) -> StoreResult<bool> {
+    let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    let is_away = overdue_at_ms(store, assignment, dates)?.is_some_and(|it| absence::was_surely_away(&enrollment, it));
+    Ok(is_away && levels::has_score_causes(store)?)
+}
+
+/// Returns when the work became overdue. Staff can publish work after its due date, and it is then overdue at once.
+fn overdue_at_ms(store: &dyn Store, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<Option<i64>> {
+    // Below feature level 11, moving the due date into the past counts like publishing.
+    let moved_at_ms = if levels::has_score_causes(store)? { None } else { assignment.due_moved_at_ms };
+    let set_at_ms = moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
+    Ok(dates.due_at_ms.map(|due| due.saturating_add(dates.grace_ms).max(set_at_ms)))
 }
 
 /// Returns the time at which to recheck students who are taking a quiz.

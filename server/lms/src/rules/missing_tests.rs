@@ -296,11 +296,10 @@ fn skips_students_enrolled_after_due_date() {
     class.postpone("hw1", past);
     assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
 
-    // Once the due date has moved into the future, it applies to Bob and Eve. So they get the missing-work score when
-    // the date moves back into the past.
+    // Moving the date into the future by mistake, and back again, costs them nothing.
     class.postpone("hw1", future);
     class.postpone("hw1", past);
-    assert!(grade(&class, &hw1, &bob).is_some() && grade(&class, &hw1, &eve).is_some());
+    assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
 }
 
 #[test]

@@ -28,6 +28,7 @@ use lectern_proto::v1::ScoreStep;
 use crate::access::context::{Tx, View};
 use crate::records::assignment::points_possible;
 use crate::records::grade;
+use crate::records::gradebook_rows::Row;
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
@@ -111,7 +112,12 @@ fn settle_one(
 ) -> Result<()> {
     let rules = Rules::read(&*tx.store, course)?;
     let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], trigger)?;
-    if student.affects_teammates(assignment) {
+    // A new total for the same attempt moves no late days. Settling the team would price totals of the old rubric.
+    let is_rescored = |facts: &facts::Facts<'_>| {
+        let attempts = [&facts.grade, &facts.given].map(|it| it.as_ref().map(|it| (it.attempt, it.late_waived)));
+        facts.given.is_some() && attempts[0] == attempts[1]
+    };
+    if student.affects_teammates(assignment) && !(rules.has_causes && student.cells.iter().any(is_rescored)) {
         // Queue a recalculation for this student only. `batches::take` later adds one for the teammates.
         let assignment_ids = vec![assignment.assignment_id.clone()];
         let job = ScheduledRecalculation { assignment_ids, scores_only: true, ..batches::job(&course.course_id) };
@@ -200,6 +206,22 @@ fn try_score(
     let outcomes = student.derive();
     let found = student.cells.iter().position(|cell| cell.given.is_some());
     Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
+}
+
+/// Returns the allowance units that a new attempt could spend, if the student's grade is frozen and holds some.
+pub(crate) fn units_after_freeze(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<Option<u32>> {
+    let cell = Row::read(view.store, &course.course_id, user_id)?.cell(assignment.number);
+    if !cell.frozen || cell.late_days == 0 || !levels::has_score_causes(view.store)? {
+        return Ok(None);
+    }
+    let rules = Rules::read(view.store, course)?;
+    let student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, &[assignment], &Trigger::Refresh)?;
+    Ok(student.units_after_freeze(assignment.number, view.now_ms))
 }
 
 /// Returns the calculation steps behind a student's stored score for each of `assignments`, in the same order. An

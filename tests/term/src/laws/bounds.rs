@@ -2,11 +2,12 @@
 //! score never lowers a weighted grade.
 
 use lectern_proto::POINT;
+use lectern_proto::v1::{change_grades_request::What, grade_rule::How};
 
 use super::moves::Total;
 use super::{Check, Event, Judge};
-use crate::book::Cell;
-use crate::class::Name;
+use crate::book::{Cell, Origin};
+use crate::class::{INSTRUCTOR, Name};
 use crate::client;
 use crate::draw::syllabus::{BEST, FAILING, levels};
 use crate::term::Term;
@@ -16,6 +17,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check::always(2, "an excuse keeps full marks full", excuse),
     Check::always(2, "the best letter passes, and the worst fails", pass_fail),
     Check::always(8, "raising a score lowers no grade", raising),
+    Check::always(10, "a floor gives no more than the floor", floor),
+    Check::always(10, "doubling a rubric doubles its totals", doubled_rubric),
 ];
 
 fn bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -120,5 +123,44 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let new = raised.total(user).filter(|it| !it.has_problem)?;
     let kind = if raised.grade(cell)?.score < grade.score { "the score falls" } else { "the total falls" };
     judge.expect(new.current >= old.current && new.last >= old.last, kind, (cell, grade, score, old, new));
+    Some(())
+}
+
+/// What a floor adds must not stay on top when the lateness is forgiven, or a rubric score is raised.
+fn floor(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let cell = event.graded(judge)?;
+    let Cell { assignment, user } = cell;
+    let old = term.grade(cell)?;
+    let least = old.score + 5 * POINT;
+    let what = What::Rule(message!(GradeRule { how: How::AtLeast(least) }));
+    let curved = term.with(command!(ChangeGrades { assignment, what }))?;
+    let new = curved.grade(cell)?;
+    judge.expect(new.entered <= old.entered.max(new.score), "score before deductions", (cell, old, new));
+    let adjustment = |term: &Term| {
+        let user = client::alias(term, Cell { assignment, user });
+        Some(read!(term, INSTRUCTOR, get_marking { assignment, user, attempt: old.attempt })?.marking?.adjustment)
+    };
+    judge.equal("adjustment", cell, &adjustment(term)?, &adjustment(&curved)?);
+    Some(())
+}
+
+fn doubled_rubric(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let cell = event.graded(judge)?;
+    let assignment = cell.assignment;
+    let old = term.grade(cell).filter(|it| matches!(it.origin, Origin::Rubric | Origin::TypedTotal) && !it.frozen)?;
+    let mut criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
+    criteria.first()?;
+    for criterion in &mut criteria {
+        criterion.points *= 2;
+        for level in &mut criterion.levels {
+            level.points *= 2;
+        }
+    }
+    let new = term.with(command!(SetRubric { assignment, criteria, lower: true }))?.grade(cell)?;
+    // Each criterion is rounded.
+    let is_doubled = (new.entered - 2 * old.entered).abs() <= 5 || old.entered > 2 * old.possible;
+    judge.expect(is_doubled || new.origin == Origin::Typed, &format!("{:?}", old.origin), (cell, old, new));
     Some(())
 }

@@ -1,8 +1,9 @@
 //! A posted score falls only with consent, by a lower score meant for that student, or by their own or their team's
 //! new attempt.
 
+use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{GradeRecord, command::Body};
 use lectern_proto::v1::{RerunAction, change_grades_request::What, grade_rule::How};
 
 use super::{Check, Event, Judge};
@@ -25,7 +26,12 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             continue;
         }
         let old = change.old?;
-        let keeps_points = change.new.is_some_and(|new| new.score >= old.score || new.possible == 0);
+        // If the points return to their earlier value, so does the deduction.
+        let unscaled = event.before.records_of::<GradeRecord>(Table::Grades, change.cell).pop()?.unscaled;
+        let keeps_points = change.new.is_some_and(|new| {
+            let earlier = unscaled.filter(|it| it.points_possible == new.possible && old.possible != new.possible);
+            new.score >= earlier.map_or(old.score, |it| old.entered - it.points_deducted) || new.possible == 0
+        });
         let is_allowed = has_consent(event, judge, change)
             || is_new_attempt(event, change)
             || is_meant(event, change) == Some(true)

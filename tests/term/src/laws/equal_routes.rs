@@ -7,7 +7,7 @@ use lectern_proto::v1::{self, Presence, SubmissionType, change_grades_request::W
 
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Origin};
-use crate::class::{DAY_MS, INSTRUCTOR, TEAM_SET};
+use crate::class::{DAY_MS, INSTRUCTOR, SECTIONS, TEAM_SET};
 use crate::client;
 use crate::story::Step;
 use crate::term::Term;
@@ -21,6 +21,8 @@ pub(super) const CHECKS: &[Check] = &[
     Check::effect(100, "two steps in the other order", reordering),
     Check::always(6, "a typed 0 equals a 0 for missing work", typed_zero),
     Check::effect(100, "each attempt of a quiz pays for its own lateness", averaged_quiz),
+    Check::always(5, "a student's extension and their section's", two_extensions),
+    Check::always(10, "a make-up exam in the other section", make_up),
 ];
 
 /// Stored scores follow from the facts, so deriving them again must give the same scores.
@@ -78,7 +80,7 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if let Some(&user) = team.iter().find(|it| **it != user) {
         compare("teammate", before.after(step.who, command!(SetGrade { assignment, user, attempt, score })));
     }
-    (attempt == client::counted(before, cell) && old.is_none_or(|it| it.attempt == attempt)).then_some(())?;
+    (attempt == client::counted(before, cell)).then_some(())?;
     if team.iter().all(|it| *it == user) {
         let csv = format!(
             "student,score,late deduction (read only)\n{},{},\n",
@@ -98,6 +100,7 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             );
         }
     }
+    old.is_none_or(|it| it.attempt == attempt).then_some(())?;
     team.iter()
         .all(|user| before.grade(Cell { assignment, user }).map(|it| it.entered) == old.map(|it| it.entered))
         .then_some(())?;
@@ -186,7 +189,9 @@ fn consenting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     event.before.differences(&event.after).first()?;
     let other = event.before.after(step.who, step.with_field("lower", !step.consents())?)?;
     other.differences(&event.after).first()?;
-    judge.same_scores(step.name(), &event.after.thawed()?, &other.thawed()?);
+    let [one, other] = [event.after.thawed()?, other.thawed()?];
+    (!super::origin::awaits_rubric(judge, &one, &other)).then_some(())?;
+    judge.same_scores(step.name(), &one, &other);
     Some(())
 }
 
@@ -272,6 +277,15 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             return None;
         }
     }
+    let replaces_typed = one.differences(&other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
+        old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal))
+    });
+    if judge.except(
+        names == ["set_marks", "set_rubric"] && replaces_typed,
+        "rubric scores replace a typed score only if they complete the rubric of their time",
+    ) {
+        return None;
+    }
     judge.same_scores(&names.join(" and "), &one, &other);
     Some(())
 }
@@ -318,5 +332,52 @@ fn averaged_quiz(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         .after(user, command!(FinishQuizAttempt { assignment }))?;
     let mean = late.grade(cell).filter(|_| term.settings(assignment).is_some_and(|it| !it.points_for_submitting))?;
     judge.expect(2 * mean.score + 1 >= first.score, "average", (cell, first, mean));
+    Some(())
+}
+
+/// More time for a student never takes away the time that their section gets later.
+fn two_extensions(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let user = event.student(judge)?;
+    let assignment = event.assignment(judge).filter(|it| term.book().assignments[it].overrides == 0)?;
+    let section = SECTIONS[usize::from(!term.is_in_section_a(user))];
+    let assignments = || [assignment.to_owned()];
+    let due = |term: &Term| {
+        let term = term.later(1).with(command!(PostponeDates {
+            assignments: assignments(),
+            section,
+            seconds: 7 * 86_400_u32
+        }))?;
+        read!(term, user, get_assignment { assignment })?.assignment?.mine?.due_at_ms
+    };
+    let with_own =
+        due(&term.with(command!(PostponeDates { assignments: assignments(), user, seconds: 86_400_u32 }))?)?;
+    judge.expect(with_own >= due(term)?, "due date", (assignment, user));
+    Some(())
+}
+
+/// Sitting the other section's exam instead gives the same points for the same score.
+fn make_up(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let user = event.student(judge)?;
+    let mut policy = event.after.policy();
+    policy.columns.clear();
+    policy.results =
+        [("A", "points >= 350"), ("F", "")].map(|(label, condition)| message!(ResultRow { label, condition })).into();
+    let term = event.after.with(command!(UpdateGradingPolicy { policy }))?;
+    let (own, other) = if term.shows(user, "exam-a") { ("exam-a", "exam-b") } else { ("exam-b", "exam-a") };
+    let [ours, theirs] = [term.settings(own)?, term.settings(other)?];
+    let limited = term.assignments(|it| !it.sections.is_empty() && it.published);
+    let is_pair = limited == ["exam-a", "exam-b"]
+        && (ours.points_possible, &ours.group) == (theirs.points_possible, &theirs.group)
+        && ours.sections != theirs.sections
+        && !term.shows(user, other)
+        && [own, other].into_iter().all(|assignment| term.grade(Cell { assignment, user }).is_none());
+    (is_pair && term.work_of(user).contains(&Cell { assignment: own, user })).then_some(())?;
+    let settings = message!(OverrideSettings { excused: true });
+    let excused = term.with(command!(SetOverride { assignment: own, user, settings, reason: "ill" }))?;
+    let points = |term: &Term, assignment| {
+        Some(term.scored(Cell { assignment, user }, 70, true)?.row(user)?.total?.points?.final_possible)
+    };
+    judge.equal("points possible", user, &points(&term, own)?, &points(&excused, other)?);
     Some(())
 }

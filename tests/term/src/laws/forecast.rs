@@ -30,6 +30,16 @@ fn play_out(term: &Term, cells: &[Cell], percent: u32) -> Option<Term> {
     })
 }
 
+/// Returns true if a quiz hides its scores, and so hides that an earlier attempt counts.
+fn hides_attempt(term: &Term, cells: &[Cell], judge: &mut Judge<'_>) -> bool {
+    let is_hidden = |cell: &Cell| {
+        term.takes(cell.assignment, v1::SubmissionType::Quiz)
+            && term.grade(*cell).is_none_or(|it| !it.posted)
+            && term.attempts(*cell).pop().is_some_and(|last| last.attempt != client::counted(term, *cell))
+    };
+    judge.except(cells.iter().any(is_hidden), "while a quiz hides which attempt counts, a forecast uses the latest")
+}
+
 fn letter(term: &Term, user: Name) -> Option<String> {
     Some(read!(term, user, list_my_grades {})?.total?.final_level)
 }
@@ -41,6 +51,7 @@ fn outlook(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let range = explained.outlook.iter().find(|it| it.to >= wanted)?;
     let percent = judge.dice.pick(&[range.from, range.to]);
     let open: Vec<Cell> = explained.open.iter().filter_map(|slug| client::cell(slug, user)).collect();
+    (!hides_attempt(&event.after, &open, judge)).then_some(())?;
     let mut term = play_out(&event.after, &open, percent)?;
     judge.equal("open work", (percent, &open), &range.label, &letter(&term, user)?);
     (range.label == letter(&term, user)?).then_some(())?;
@@ -69,6 +80,7 @@ fn what_if(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let percent: u32 = judge.dice.pick(&[40, 80, 100]);
     let mut cells = term.work_of(user);
     cells.retain(|it| judge.dice.split(it.assignment).chance(50));
+    (!hides_attempt(term, &cells, judge)).then_some(())?;
     let tried = |cell: &Cell| {
         let score = term.settings(cell.assignment)?.points_possible * i64::from(percent) / 100;
         Some(message!(WhatIfScore { assignment_slug: cell.assignment, score }))

@@ -7,7 +7,7 @@ use lectern_proto::v1::SubmissionType;
 use super::moves::Total;
 use super::{Check, Event, Judge};
 use crate::book::Cell;
-use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA};
+use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA, TEAM_SET};
 use crate::client;
 use crate::pages::Page;
 use crate::term::Term;
@@ -16,6 +16,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check::always(5, "something unrelated changes no grade", unrelated),
     Check::always(8, "publishing ungraded work changes no sum", publishing),
     Check::always(1, "no page closes", pages),
+    Check::always(10, "new teams share no earlier grade", new_teams),
 ];
 
 /// The recipes' columns that only add up points. Ungraded work adds nothing to them, published or not.
@@ -136,5 +137,26 @@ fn pages(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     for page in Page::all(term, event.assignment(judge)?, user) {
         judge.expect(page.read(&changed, who).is_some() || page.read(term, who).is_none(), page.name(), who);
     }
+    Some(())
+}
+
+/// Grades a team's work on paper, and then moves a member to another team. A correction reaches the same students.
+fn new_teams(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let assignment = "final";
+    let term = &event.after;
+    term.book().grades.keys().all(|it| it.assignment != assignment).then_some(())?;
+    let user = event.student(judge)?;
+    let stranger = judge.dice.name(term.students().into_iter().filter(|it| !term.teammates(user).contains(it)))?;
+    let graded = term
+        .with(client::edit(term, assignment, false, |it| it.team_set = TEAM_SET.into())?)?
+        .with(command!(SetGrade { assignment, user, score: 2_i64 }))?
+        .with(command!(SetGrade { assignment, user: stranger, score: 1_i64 }))?;
+    let members = [user, stranger].map(String::from);
+    let moved = graded.with(command!(SetTeam { team_set: TEAM_SET, team: "new", members }))?;
+    let reached = |term: &Term| {
+        let changes = term.differences(&term.with(command!(SetGrade { assignment, user, score: 3_i64 }))?);
+        Some(changes.iter().map(|it| it.cell).filter(|it| it.assignment == assignment).collect::<Vec<_>>())
+    };
+    judge.equal("students", user, &reached(&graded)?, &reached(&moved)?);
     Some(())
 }

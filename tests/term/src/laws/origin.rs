@@ -8,7 +8,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, SubmissionType, change_grades_request::What};
 
 use super::{Check, Event, Judge};
-use crate::book::{Cell, Difference, Origin};
+use crate::book::{Cell, Difference, Grade, Origin};
 use crate::class::{DAY_MS, INSTRUCTOR, RUNNER};
 use crate::client;
 use crate::term::Term;
@@ -117,10 +117,8 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             "a rubric's total follows an edited rubric, and the criteria that only the tests scored",
         )
         || judge.except(
-            old.origin == Origin::TypedTotal
-                && new.is_some_and(|new| new.origin == old.origin)
-                && (cause == "set_rubric" || old.frozen),
-            "a total typed over rubric scores is an adjustment, and follows an edited rubric",
+            old.origin == Origin::TypedTotal && new.is_some_and(|new| keeps_share(old, new)),
+            "a total typed over rubric scores keeps its share when the rubric's points change",
         )
         || judge.except(
             route == "curve" && old.origin == Origin::Missing,
@@ -213,4 +211,24 @@ fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let kind = changed.map(|it| if it.cell == cell { it.kind() } else { "other work".into() }).unwrap_or_default();
     judge.expect(changed.is_none(), &format!("{route}, {kind}"), (cell, changed));
     Some(())
+}
+
+/// A frozen total takes its new scale only once it thaws, and no total exceeds twice the points.
+fn keeps_share(old: Grade, new: Grade) -> bool {
+    let entered = |it: Grade| Grade { score: it.entered, ..it };
+    new.origin == old.origin
+        && (old.frozen || new.entered == 2 * new.possible || entered(new).compare_share(entered(old)).is_eq())
+}
+
+/// Returns true if the posted points for submitting became a rubric's total in only one of two terms.
+pub(super) fn awaits_rubric(judge: &mut Judge<'_>, one: &Term, other: &Term) -> bool {
+    let awaits = one.differences(other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
+        [(old, new), (new, old)].iter().any(|(kept, total)| {
+            kept.origin == Origin::Automatic
+                && kept.posted
+                && total.origin == Origin::Rubric
+                && total.score < kept.score
+        })
+    });
+    judge.except(awaits, "if an edit completes a rubric below the posted points for submitting, the work waits for a grader or the tests")
 }

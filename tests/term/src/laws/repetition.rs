@@ -5,7 +5,7 @@ use lectern_proto::internal::v1::{GradeRecord, command::Body};
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
-use crate::book::{Difference, Origin};
+use crate::book::Origin;
 use crate::class::{DAY_MS, HOUR_MS, STUDENTS};
 use crate::client;
 use crate::term::{Term, response};
@@ -17,6 +17,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check::effect(100, "undo restores", undo),
     Check::effect(100, "undo restores after other changes", later_undo),
     Check::effect(50, "restoring a rule restores the scores", restore),
+    Check::always(10, "changing the points and back restores typed scores", points_and_back),
 ];
 
 fn retry(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -45,6 +46,7 @@ fn batches(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     slow.apply(step.who, "", event.sent.clone()).ok().filter(|_| slow.has_jobs())?;
     slow.run_batch();
     let pause_ms = judge.dice.pick(&[0, 2 * DAY_MS]);
+    (pause_ms == 0 || !ends_bulk_score(event, judge)).then_some(())?;
     let kind = format!("{}{}", step.name(), if pause_ms > 0 { " with a pause" } else { "" });
     judge.same_scores(&kind, &event.before.after_step(step)?.later(pause_ms), &slow.later(pause_ms));
     Some(())
@@ -52,13 +54,6 @@ fn batches(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
 fn undone(term: &Term) -> Option<Term> {
     term.with(command!(ChangeGrades { what: What::Undo("0".into()) }))
-}
-
-fn ends_freeze(before: &Term, after: &Term) -> bool {
-    before
-        .differences(after)
-        .iter()
-        .any(|it| it.old.is_some_and(|old| old.frozen) && it.new.is_none_or(|new| !new.frozen))
 }
 
 fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -74,21 +69,8 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     judge.expect(restored.is_some(), "refused", event.step.name());
     let restored = restored?;
-    let thaws = ends_freeze(&event.before, &event.after);
-    let is_rerun = matches!(event.step.body, Body::RerunChecks(_));
-    if judge.except(
-        thaws && is_rerun,
-        "known fault: undoing a rerun that ended a freeze gives the score of the current rules",
-    ) {
-        return None;
-    }
-    let has_same_scores = !event.before.differences(&restored).iter().any(Difference::changes_score);
-    if !judge.except(
-        thaws && has_same_scores,
-        "known fault: undoing an import over a frozen grade leaves its late days refunded",
-    ) {
-        judge.same_scores(event.step.name(), &event.before, &restored);
-    }
+    (!super::origin::awaits_rubric(judge, &event.before, &restored)).then_some(())?;
+    judge.same_scores(event.step.name(), &event.before, &restored);
     for change in event.before.differences(&restored).iter().filter(|it| !it.changes_score()) {
         let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
         judge.expect(old == new, &format!("{}, facts", event.step.name()), change);
@@ -151,7 +133,22 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         }
         _ => return None,
     };
-    let ends_bulk_score = before.differences(after).iter().any(|it| {
+    let restored = after.with(back)?.thawed()?;
+    let is_away = before.differences(after).iter().any(|it| {
+        it.old.is_some_and(|old| old.origin == Origin::Missing) && it.new.is_none() && !after.is_enrolled(it.cell.user)
+    });
+    if ends_bulk_score(event, judge)
+        || judge.except(is_away, "a student who has left gets the score for missing work on their return")
+    {
+        return None;
+    }
+    judge.same_scores(step.name(), &before.thawed()?, &restored);
+    Some(())
+}
+
+fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
+    let Event { before, after, .. } = event;
+    let ends = before.differences(after).iter().any(|it| {
         it.old.is_some_and(|old| old.origin == Origin::Missing)
             && it.new.is_none()
             && before
@@ -159,11 +156,19 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 .iter()
                 .any(|old| !old.adjusted_by_user_id.is_empty())
     });
-    if judge
-        .except(ends_bulk_score, "a score that a rule gave for missing work ends when the work is no longer missing")
-    {
-        return None;
-    }
-    judge.same_scores(step.name(), &before.thawed()?, &after.with(back)?.thawed()?);
+    judge.except(ends, "a score that a rule gave for missing work ends when the work is no longer missing")
+}
+
+/// Neither change has consent, so a deduction that shrank with the points must grow again.
+fn points_and_back(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let cell = event.graded(judge)?;
+    let old = term.grade(cell).filter(|it| it.origin == Origin::Typed && it.posted && !it.frozen)?;
+    term.records_of::<GradeRecord>(Table::Grades, cell).pop().filter(|it| it.unscaled.is_none())?;
+    let smaller = term.with(client::edit(term, cell.assignment, false, |it| it.points_possible /= 10)?)?;
+    let back = smaller.with(client::edit(term, cell.assignment, false, |_| {})?)?;
+    // With fewer points, the late rule may need other late days, and work that gained them keeps them.
+    term.differences(&smaller).iter().all(|it| it.cell.assignment == cell.assignment).then_some(())?;
+    judge.equal("score", (cell, old), &old.score, &back.grade(cell)?.score);
     Some(())
 }

@@ -105,16 +105,6 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
-    let is_superseded = changes
-        .iter()
-        .any(|it| it.old.into_iter().chain(it.new).any(|grade| grade.attempt != client::counted(after, it.cell)));
-    let marks_attempt = !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty();
-    if judge.except(
-        is_superseded && marks_attempt,
-        "known fault: a superseded late attempt shows late days while it has an unposted score",
-    ) {
-        return None;
-    }
     let is_hidden = |user: &Name| {
         [before, after].iter().all(|term| term.grade(Cell { assignment, user }).is_none_or(|it| !it.posted))
     };
@@ -142,7 +132,12 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_new = event.before.settings(assignment).is_none_or(|it| !it.published);
     let is_removed =
         |user: &Name| term.enrollment(user).is_some_and(|it| it.state() == lectern_proto::v1::EnrollmentState::Deleted);
-    if let Some(who) = STUDENTS.into_iter().find(is_removed).filter(|_| is_new && settings.published) {
+    let policy = term.policy();
+    let mut formulas = policy.columns.iter().map(|it| &it.formula).chain(policy.results.iter().map(|it| &it.condition));
+    let is_named = formulas.any(|formula| formula.contains(assignment));
+    if let Some(who) = STUDENTS.into_iter().find(is_removed).filter(|_| is_new && settings.published)
+        && !judge.except(is_named, "a formula that names an assignment shows a former student that it was published")
+    {
         compare(event, judge, who, [&event.before, term], |_| true);
     }
     ((!settings.published || !settings.sections.is_empty()) && judge.dice.chance(30)).then_some(())?;

@@ -418,16 +418,18 @@ impl Reader<'_> {
         columns: &Columns,
     ) -> Result<GradeRecord> {
         let view = self.view;
-        // The new grade applies to the same attempt as the previous grade. Later submissions haven't been reviewed,
-        // so they stay in the grading queue.
-        let attempt = match before {
+        // A final score corrects the previous grade, and later submissions stay in the grading queue. A score before
+        // deductions is for the attempt that counts, like a typed one. So is a score over one for missing work.
+        let is_correction = |it: &&GradeRecord| !self.has_causes || (it.attempt > 0 && !columns.before_deductions);
+        let attempt = match before.filter(is_correction) {
             Some(before) => before.attempt,
             None => effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?,
         };
         let graded = view.store.record(tables::Submissions, &key3(&assignment.assignment_id, user_id, attempt))?;
         let late = graded.filter(lateness::is_late);
         let before = before.cloned().unwrap_or_default();
-        let is_waived = before.late_waived;
+        let is_waived = before.late_waived && before.attempt == attempt;
+        let frozen = before.frozen.filter(|_| before.attempt == attempt);
         let as_final = GradeRecord {
             user_id: user_id.into(),
             entered_score: score,
@@ -436,8 +438,9 @@ impl Reader<'_> {
             attempt,
             grader_user_id: String::new(),
             automatic: false,
-            // A check-in would replace a score that is still marked as an absence.
-            check_in: before.check_in.clone().filter(|mark| mark.present || !self.has_causes),
+            frozen,
+            // A check-in would replace a score that is still marked as an absence, and a 0 doesn't mean present.
+            check_in: before.check_in.clone().filter(|mark| (mark.present && score > 0) || !self.has_causes),
             ..before
         };
         let Some(late) = late.filter(|_| self.has_causes && !is_waived) else { return Ok(as_final) };

@@ -26,13 +26,14 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::{Audience, Tx, View};
 use crate::records::gradebook_rows::Row;
 use crate::records::late_terms;
-use crate::records::{anonymous, assignment, effective_attempt, grade};
+use crate::records::{anonymous, assignment, effective_attempt, grade, team};
 use crate::requests::recalculation::catch_up;
 use crate::requests::rubrics;
 use crate::rules::checks::scores;
+use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::settle::batches;
-use crate::rules::{anonymity, audit, counts, deadline_sweep, settle};
+use crate::rules::{anonymity, audit, counts, deadline_sweep, saved_grades, settle};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -66,7 +67,7 @@ pub(crate) enum NewGrade {
     /// record already names a grader, that grader is kept. An automatic grade for missing work has no grader.
     Grade(Box<GradeRecord>),
     /// Undoes a change by restoring the earlier grade, including its original grader and time.
-    Restored(Box<GradeRecord>),
+    Restored { grade: Box<GradeRecord>, late_days: u32 },
     /// Removes the grade.
     Removed,
 }
@@ -238,7 +239,7 @@ impl Plan {
 impl NewGrade {
     pub(crate) fn grade(&self) -> Option<&GradeRecord> {
         match self {
-            Self::Grade(grade) | Self::Restored(grade) => Some(grade),
+            Self::Grade(grade) | Self::Restored { grade, .. } => Some(grade),
             Self::Removed => None,
         }
     }
@@ -288,11 +289,13 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     }
     for change in plan.changes {
         let assignment = &plan.assignments[change.assignment];
+        let saved = saved_grades::save(tx, change.before.as_ref())?;
         let after = write_grade(tx, assignment, &change)?;
         if [change.before.as_ref(), after.as_ref()].into_iter().flatten().any(|grade| grade.posted) {
             to_notify.push((assignment.assignment_id.clone(), change.user_id.clone()));
         }
-        save_for_undo(tx, &change_id, assignment, &change, after.as_ref());
+        let saved = BulkGradeRecord { revision: after.as_ref().map_or(0, |grade| grade.revision), ..saved };
+        tx.put(tables::BulkGrades, key3(&change_id, &assignment.assignment_id, &change.user_id), &saved);
         if plan.undoes.is_some() {
             scores::restore_grade(tx, &plan.access.course, assignment, &change.user_id)?;
         }
@@ -349,7 +352,7 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
         NewGrade::Removed => {
             return settle::remove_grade(tx, assignment, user_id, change.before.as_ref(), Cause::Undo).map(|_| None);
         }
-        NewGrade::Restored(grade) => GradeRecord {
+        NewGrade::Restored { grade, .. } => GradeRecord {
             revision,
             adjusted_by_user_id: me,
             given_revision: grade.given_revision.map(|_| revision),
@@ -365,9 +368,19 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
             };
             let was_rubric_graded =
                 change.before.as_ref().is_some_and(|it| it.by_rubric && it.attempt == grade.attempt);
+            if was_rubric_graded && !grade.by_rubric {
+                marking::keep_feedback(tx, assignment, grade)?;
+            }
+            let by_rubric = was_rubric_graded && grade.by_rubric && assignment.rubric;
+            let member_user_ids = if grade.automatic {
+                Vec::new()
+            } else {
+                team::members_for_grade(&*tx.store, assignment_id, user_id, grade.attempt)?
+            };
             GradeRecord {
-                by_rubric: was_rubric_graded && assignment.rubric,
-                typed_total: was_rubric_graded && assignment.rubric && tx.context.feature_level >= levels::SCORE_CAUSES,
+                by_rubric,
+                member_user_ids,
+                typed_total: by_rubric && tx.context.feature_level >= levels::SCORE_CAUSES,
                 unscaled: None,
                 course_id: assignment.course_id.clone(),
                 assignment_id: assignment_id.into(),
@@ -389,8 +402,11 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
         mark_as_derived(&*tx.store, assignment, change, &mut grade)?;
     }
     let is_graded = rubrics::adjust_to_grade(tx, assignment, &grade)? && grade.attempt == counted;
-    let cause = if matches!(change.after, NewGrade::Restored(_)) { Cause::Undo } else { Cause::Grader };
+    let cause = if matches!(change.after, NewGrade::Restored { .. }) { Cause::Undo } else { Cause::Grader };
     settle::put_grade(tx, assignment, change.before.as_ref(), &grade, cause)?;
+    if let NewGrade::Restored { late_days, .. } = change.after {
+        saved_grades::restore_late_days(tx, assignment, &grade, late_days)?;
+    }
     counts::set_needs_grading(tx, assignment, user_id, counted > 0 && !is_graded)?;
     Ok(Some(grade))
 }
@@ -403,7 +419,7 @@ fn mark_as_derived(
     change: &Change,
     grade: &mut GradeRecord,
 ) -> StoreResult<()> {
-    if let NewGrade::Restored(saved) = &change.after {
+    if let NewGrade::Restored { grade: saved, .. } = &change.after {
         if grade.automatic {
             // Don't record the user who ran the undo. That would make an automatic score for missing work look as if a
             // person had set it.
@@ -445,19 +461,6 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
         ..batches::job(&plan.access.course.course_id)
     };
     batches::queue(tx, job, Some(&students))
-}
-
-/// Saves the previous grade, so that the change can be undone. Feedback is omitted, since bulk changes never modify it.
-fn save_for_undo(
-    tx: &mut Tx<'_, '_>,
-    change_id: &str,
-    assignment: &AssignmentRecord,
-    change: &Change,
-    after: Option<&GradeRecord>,
-) {
-    let before = change.before.as_ref().map(|grade| GradeRecord { feedback: String::new(), ..grade.clone() });
-    let record = BulkGradeRecord { before, revision: after.map_or(0, |grade| grade.revision) };
-    tx.put(tables::BulkGrades, key3(change_id, &assignment.assignment_id, &change.user_id), &record);
 }
 
 /// Deletes the course's oldest bulk change and its saved grades if the history exceeds `UNDO_HISTORY_LEN`.

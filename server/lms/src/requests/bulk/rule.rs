@@ -148,8 +148,10 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         let description = describe_rule(How::Mean(mean(&class_after)), rule);
         plan.description = words::joined(": ", vec![assignment.slug.to_words(), description]);
     }
+    let has_causes = levels::has_score_causes(view.store)?;
+    let is_floor = has_causes && matches!(how, Rule::AtLeast(_));
     for ((user_id, before, has_left), score) in graded.into_iter().zip(after) {
-        let score = if has_left { score.min(grade::max_score(&assignment)) } else { score };
+        let score = if has_left { score.min(grade::max_score(&assignment).max(grade::score(&before))) } else { score };
         if score == grade::score(&before) {
             plan.unchanged += 1;
             continue;
@@ -166,8 +168,16 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
             frozen = found.is_none().then(FrozenRecord::default);
             entered_score = found.unwrap_or(entered_score);
         }
-        let grade =
-            GradeRecord { entered_score, points_deducted: entered_score - score, automatic, frozen, ..before.clone() };
+        // A floor or a cap must still hold if the lateness is forgiven later, so it reduces the deduction instead.
+        let limit = if is_floor { Some(score) } else { curve.max_score.filter(|_| has_causes) };
+        if let Some(limit) = limit.map(|it| it.max(score).max(before.entered_score)).filter(|it| *it < entered_score) {
+            entered_score = limit;
+            frozen = frozen.or(Some(FrozenRecord::default()));
+        }
+        // A floor is no adjustment, which would be added to later rubric scores.
+        let by_rubric = before.by_rubric && !is_floor;
+        let points_deducted = entered_score - score;
+        let grade = GradeRecord { entered_score, points_deducted, automatic, frozen, by_rubric, ..before.clone() };
         add_change(view, plan, user_id, Some(before), grade)?;
     }
     Ok(())

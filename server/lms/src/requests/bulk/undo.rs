@@ -10,8 +10,8 @@ use crate::access::context::View;
 use crate::records::{anonymous, grade, lateness};
 use crate::requests::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade};
 use crate::rules::level9::quiz_grade;
-use crate::rules::settle;
 use crate::rules::settle::Cause;
+use crate::rules::{saved_grades, settle};
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -61,11 +61,10 @@ fn plan_restore(
         plan.assignments.push(assignment);
         plan.assignments.len() - 1
     });
-    let is_restored = current.as_ref().is_some_and(|now| now.restored_revision == Some(saved.revision));
     let loses_feedback = saved.before.is_none()
         && current.as_ref().is_some_and(|now| !now.feedback.is_empty() || !now.feedback_file_ids.is_empty())
         && levels::has_score_causes(view.store)?;
-    if loses_feedback || (!is_restored && !grade::is_unchanged_since(current.as_ref(), saved.revision)) {
+    if loses_feedback || !saved_grades::is_untouched(&saved, current.as_ref()) {
         let score = current.as_ref().map(grade::score);
         let reason = match current.as_ref().map(grade::changed_by) {
             None | Some("") => rows::changed_since(),
@@ -87,22 +86,10 @@ fn plan_restore(
         },
         other => other,
     };
-    let after = match restored {
-        None => NewGrade::Removed,
-        Some(before) => {
-            // Keep the current feedback and posting status, since neither was part of the change.
-            NewGrade::Restored(Box::new(match &current {
-                Some(now) => GradeRecord {
-                    feedback: now.feedback.clone(),
-                    feedback_file_ids: now.feedback_file_ids.clone(),
-                    posted: now.posted,
-                    posted_at_ms: now.posted_at_ms,
-                    ..before
-                },
-                None => before,
-            }))
-        }
-    };
+    let after = restored.map_or(NewGrade::Removed, |before| NewGrade::Restored {
+        grade: Box::new(saved_grades::with_current_details(before, current.as_ref())),
+        late_days: saved.late_days,
+    });
     plan.changes.push(Change {
         line: 0,
         user_id: user_id.into(),

@@ -13,6 +13,7 @@ use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
 use crate::records::submission::resolve_user;
 use crate::records::{admission, dates};
+use crate::rules::late_cost;
 use crate::rules::quizzes::{attempt_record, closing, completion, exams, reserve};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
@@ -44,7 +45,7 @@ pub(crate) fn start_quiz_attempt(
     admission::require(&*tx.store, &assignment, &user_id)?;
     require_attempts_left(&assignment, &dates, used)?;
     late_terms::require_retake_paid(&*tx.store, &assignment, &user_id)?;
-    late_terms::require_lateness_paid(&*tx.store, &access.course, &assignment, &user_id, tx.now_ms())?;
+    late_cost::require_lateness_paid(&tx.view(), &access.course, &assignment, &user_id, tx.now_ms())?;
     let slug = &assignment.slug;
     let Some(quiz) = quiz::read(&*tx.store, &assignment)? else {
         return refuse(because::quiz_is_empty(&slug));

@@ -66,6 +66,12 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         revision: rubric.revision,
         lower: request.lower,
         former_points,
+        former_criteria: if tx.context.feature_level < levels::SCORE_CAUSES {
+            Vec::new()
+        } else {
+            let points = |it: Criterion| Criterion { key: it.key, points: it.points, ..Criterion::default() };
+            before.criteria.into_iter().map(points).collect()
+        },
     };
     let rescored = rescoring::rescore_batch(tx, &access.course, &assignment, &rubric, &rescore)?;
     let rubric = Some(rubric::to_proto(&access, &assignment, rubric));

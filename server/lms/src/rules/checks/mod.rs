@@ -25,6 +25,7 @@ pub(crate) mod outcome;
 pub(crate) mod public_runs;
 pub(crate) mod removal;
 pub(crate) mod rerun;
+mod rerun_grades;
 pub(crate) mod scores;
 pub(crate) mod storage;
 pub(crate) mod totals;

@@ -10,11 +10,11 @@ use lectern_proto::v1::{CheckState, EventKind};
 use crate::access::context::{Audience, Tx};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue};
 use crate::records::{absence, effective_attempt, grade};
-use crate::rules::checks::{removal, rerun, scores, storage};
+use crate::rules::checks::{removal, rerun, rerun_grades, scores, storage};
 use crate::rules::{schedule, settle};
-use crate::store::keys::{key1, key3};
+use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::Result;
-use crate::store::{Order, Store as _, StoreExt, StoreResult, lookup, tables};
+use crate::store::{Order, Store as _, StoreExt, StoreResult, levels, limits, lookup, tables};
 
 /// The maximum number of rows per batch.
 const BATCH: usize = 100;
@@ -76,7 +76,8 @@ pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledCheckWalk) -> Resu
     Ok(BATCH * WEIGHT)
 }
 
-/// Queues a check of the student's counted attempt, using the rerun's checker version.
+/// Queues a check of the student's counted attempt, using the rerun's checker version. If the best result counts, any
+/// attempt may become the best, so all are checked.
 fn queue_rerun(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -90,19 +91,29 @@ fn queue_rerun(
     };
     let Some(work) = effective_attempt::of(&*tx.store, assignment_id, user_id)?.submission else { return Ok(()) };
     let version = checker::version(&*tx.store, assignment_id, started.version)?;
-    let check = storage::find_or_create(tx, &version, &work, true)?;
-    let mut row = of_attempt(&*tx.store, assignment_id, user_id, work.attempt)?.unwrap_or_default();
-    removal::detach_from_last_rerun(tx, (user_id, work.attempt), &row, &check.check_id)?;
-    row.rerun = Some(AttemptRerunRecord {
-        rerun_id: started.rerun_id.clone(),
-        check_id: check.check_id,
-        ..AttemptRerunRecord::default()
-    });
-    storage::change_checker(tx, assignment_id, |checker| {
-        checker.rerun.iter_mut().for_each(|rerun| rerun.total += 1);
-    })?;
-    rerun::count(tx, assignment_id, &mut row)?;
-    tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, work.attempt), &row);
+    let attempts = if checker::settings(&version).best_counts && levels::has_score_causes(&*tx.store)? {
+        let prefix = key2(assignment_id, user_id);
+        let rows = tx.store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+        let others = rows.into_iter().map(|(_, attempt)| attempt).filter(|it| it.attempt != work.attempt);
+        others.chain([work.clone()]).collect()
+    } else {
+        vec![work]
+    };
+    for work in attempts {
+        let check = storage::find_or_create(tx, &version, &work, true)?;
+        let mut row = of_attempt(&*tx.store, assignment_id, user_id, work.attempt)?.unwrap_or_default();
+        removal::detach_from_last_rerun(tx, (user_id, work.attempt), &row, &check.check_id)?;
+        row.rerun = Some(AttemptRerunRecord {
+            rerun_id: started.rerun_id.clone(),
+            check_id: check.check_id,
+            ..AttemptRerunRecord::default()
+        });
+        storage::change_checker(tx, assignment_id, |checker| {
+            checker.rerun.iter_mut().for_each(|rerun| rerun.total += 1);
+        })?;
+        rerun::count(tx, assignment_id, &mut row)?;
+        tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, work.attempt), &row);
+    }
     Ok(())
 }
 
@@ -115,37 +126,63 @@ fn update_attempt(
     before: &CheckedAttemptRecord,
     (user_id, attempt): (&str, u32),
 ) -> Result<()> {
-    let rerun = before.rerun.clone().filter(|rerun| rerun.rerun_id == entry.rerun_id);
-    let changed = match (entry.walk(), rerun) {
-        (CheckWalk::Resume, _) => {
-            let rerun_check_id = before.rerun.as_ref().map(|rerun| &rerun.check_id);
-            for check_id in rerun_check_id.into_iter().chain([&before.check_id]) {
-                unpark(tx, check_id)?;
-            }
-            None
+    if entry.walk() == CheckWalk::Resume {
+        let rerun_check_id = before.rerun.as_ref().map(|rerun| &rerun.check_id);
+        for check_id in rerun_check_id.into_iter().chain([&before.check_id]) {
+            unpark(tx, check_id)?;
         }
-        (CheckWalk::Apply, Some(rerun)) => {
+        return review(tx, course, assignment, user_id);
+    }
+    let Some((check_id, mut rerun)) = switched(tx, entry, before)? else { return Ok(()) };
+    switch_check(tx, &assignment.assignment_id, &before.check_id, &check_id)?;
+    let saved = rerun.frozen_grade.take();
+    let key = key3(&assignment.assignment_id, user_id, attempt);
+    let mut row = CheckedAttemptRecord { check_id, rerun: Some(rerun.clone()), ..before.clone() };
+    tx.put(tables::CheckedAttempts, key.clone(), &row);
+    let audience = Audience::UserAndStaff(user_id.into());
+    tx.event(EventKind::Submission, &course.course_id, &assignment.assignment_id, audience);
+    // Grade once, after the student's last attempt. A mix of old and new results has no meaning.
+    let prefix = key2(&assignment.assignment_id, user_id);
+    let limit = limits::ATTEMPTS_SCANNED;
+    for (_, later) in tx.store.records(tables::CheckedAttempts, &prefix, Some(&key), Order::Ascending, limit)? {
+        if switched(tx, entry, &later)?.is_some() {
+            return Ok(());
+        }
+    }
+    if entry.walk() == CheckWalk::Undo {
+        return rerun_grades::undo(tx, course, assignment, user_id, saved);
+    }
+    if let Some(saved) = rerun_grades::apply(tx, course, assignment, user_id)? {
+        row.rerun = Some(AttemptRerunRecord { frozen_grade: Some(saved), ..rerun });
+        tx.put(tables::CheckedAttempts, key, &row);
+    }
+    Ok(())
+}
+
+/// Returns the check that an attempt shows once the rerun is applied or undone, and the attempt's new state in the
+/// rerun. Returns `None` if the attempt keeps its check.
+fn switched(
+    tx: &Tx<'_, '_>,
+    entry: &ScheduledCheckWalk,
+    row: &CheckedAttemptRecord,
+) -> StoreResult<Option<(String, AttemptRerunRecord)>> {
+    let Some(rerun) = row.rerun.clone().filter(|rerun| rerun.rerun_id == entry.rerun_id) else { return Ok(None) };
+    Ok(match entry.walk() {
+        CheckWalk::Apply if !rerun.applied => {
             let new = check(&*tx.store, &rerun.check_id)?.filter(|new| new.state() == CheckState::Checked);
-            if new.is_none() || rerun.applied {
-                return Ok(());
-            }
-            let former_check_id = before.check_id.clone();
-            let check_id = rerun.check_id.clone();
-            Some((check_id, AttemptRerunRecord { applied: true, former_check_id, ..rerun }))
+            let former_check_id = row.check_id.clone();
+            new.map(|new| (new.check_id, AttemptRerunRecord { applied: true, former_check_id, ..rerun }))
         }
-        (CheckWalk::Undo, Some(rerun)) if rerun.applied => {
+        CheckWalk::Undo if rerun.applied => {
             Some((rerun.former_check_id.clone(), AttemptRerunRecord { applied: false, ..rerun }))
         }
-        _ => return Ok(()),
-    };
-    if let Some((check_id, rerun)) = changed {
-        switch_check(tx, &assignment.assignment_id, &before.check_id, &check_id)?;
-        let row = CheckedAttemptRecord { check_id, rerun: Some(rerun), ..before.clone() };
-        tx.put(tables::CheckedAttempts, key3(&assignment.assignment_id, user_id, attempt), &row);
-        let audience = Audience::UserAndStaff(user_id.into());
-        tx.event(EventKind::Submission, &course.course_id, &assignment.assignment_id, audience);
-    }
-    if entry.walk() == CheckWalk::Resume && settle::is_active(&*tx.store)? {
+        _ => None,
+    })
+}
+
+/// Updates a student's grade after the checker has resumed, or its settings have changed.
+fn review(tx: &mut Tx<'_, '_>, course: &CourseRecord, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+    if settle::is_active(&*tx.store)? {
         // Changing the checker's settings counts as a rule change, so it must not lower a posted grade.
         let read = |tx: &Tx<'_, '_>| grade::grade(&*tx.store, &assignment.assignment_id, user_id);
         if read(tx)?.as_ref().is_some_and(grade::is_by_checker) {
@@ -155,8 +192,7 @@ fn update_attempt(
             return Ok(());
         }
     }
-    let occasion = if entry.walk() == CheckWalk::Resume { scores::Occasion::Review } else { scores::Occasion::Rerun };
-    scores::update_grade(tx, course, assignment, user_id, occasion)
+    scores::update_grade(tx, course, assignment, user_id, scores::Occasion::Review)
 }
 
 /// Returns a parked check to the queue. Checks are parked while their checker is stopped or awaits approval.

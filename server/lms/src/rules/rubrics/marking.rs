@@ -1,6 +1,6 @@
 //! Updates the rubric marking when a grader sets a total score directly.
 
-use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1;
 
 use crate::access::context::Tx;
@@ -36,4 +36,12 @@ pub(crate) fn apply_total_score(
     }
     score::put(tx, stored.as_ref(), &marking)?;
     Ok(complete)
+}
+
+/// Copies a grade's feedback to its marking, because the grade no longer follows the rubric scores.
+pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {
+    if let Some(stored) = marking::read(&*tx.store, assignment, &grade.user_id, grade.attempt)? {
+        score::put(tx, Some(&stored), &MarkingRecord { feedback: grade.feedback.clone(), ..stored.clone() })?;
+    }
+    Ok(())
 }

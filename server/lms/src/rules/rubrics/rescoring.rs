@@ -3,12 +3,14 @@
 //! Markings are rescored in batches. The first batch runs immediately, and the rest run from the schedule. Every
 //! changed grade gets an entry in the audit log.
 
+use lectern_grading::points;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord, ScheduledRecalculation,
-    ScheduledRescore, Words, schedule_record::What,
+    AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord,
+    ScheduledRecalculation, ScheduledRescore, Words, schedule_record::What,
 };
 
 use crate::access::context::Tx;
+use crate::records::assignment::points_possible;
 use crate::records::{anonymous, effective_attempt, grade, rubric};
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
@@ -110,12 +112,7 @@ fn rescore(
         let is_graded = grade.is_some_and(|grade| grade.attempt == before.attempt);
         return score::update_grading_queue(tx, assignment, before, is_graded).map(|()| false);
     }
-    let mut marking = before.clone();
-    for mark in &mut marking.marks {
-        if let Some(criterion) = rubric.criteria.iter().find(|criterion| criterion.key == mark.criterion) {
-            score::recalculate(criterion, mark);
-        }
-    }
+    let mut marking = follow_criteria(rubric, before, job);
     let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
     if has_causes && !grade.as_ref().is_some_and(|it| it.typed_total && it.attempt == marking.attempt) {
         checks::marks::rescale(tx, assignment, rubric, &mut marking)?;
@@ -129,8 +126,17 @@ fn rescore(
         }
         return Ok(false);
     }
-    let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
     let rubric_grade = grade.as_ref().filter(|_| is_rubric_grade);
+    if let Some(typed) = rubric_grade.filter(|it| it.typed_total) {
+        if !complete {
+            return detach(tx, assignment, typed, before, marking).map(|()| false);
+        }
+        // A person set this total, so it keeps its share of the points, whatever the criteria now add up to.
+        let total = score::total_of(typed);
+        let scaled = job.former_points.and_then(|former| points::share(total, former, points_possible(assignment)));
+        marking.adjustment = scaled.unwrap_or(total) - points;
+    }
+    let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
     let mut grade_changes = match rubric_grade {
         None => true,
         Some(grade) if has_causes => score::total_of(grade) != score,
@@ -178,6 +184,45 @@ fn rescore(
     }
     score::update_grading_queue(tx, assignment, &marking, complete)?;
     Ok(grade_changes)
+}
+
+/// Returns the marking with its scores for the current criteria. Typed points keep their share of their criterion, and
+/// the adjustment keeps its share of the criteria that remain.
+fn follow_criteria(rubric: &RubricRecord, before: &MarkingRecord, job: &ScheduledRescore) -> MarkingRecord {
+    let mut marking = before.clone();
+    let mut old_sum = 0;
+    let mut new_sum = 0;
+    for criterion in &rubric.criteria {
+        let former = job.former_criteria.iter().find(|it| it.key == criterion.key).map(|it| it.points);
+        if let Some(former) = former {
+            old_sum += former;
+            new_sum += criterion.points;
+        }
+        for mark in marking.marks.iter_mut().filter(|mark| mark.criterion == criterion.key) {
+            let scaled = former.and_then(|former| points::share(mark.points, former, criterion.points));
+            mark.points = scaled.unwrap_or(mark.points);
+            score::recalculate(criterion, mark);
+        }
+    }
+    if let Some(scaled) = points::share(marking.adjustment.abs(), old_sum, new_sum) {
+        marking.adjustment = scaled * marking.adjustment.signum();
+    }
+    marking
+}
+
+/// Turns a typed total into a plain typed score, because the rubric has a new criterion. Scoring that criterion would
+/// otherwise add to a total that was meant for the whole work.
+fn detach(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    typed: &GradeRecord,
+    stored: &MarkingRecord,
+    marking: MarkingRecord,
+) -> Result<()> {
+    let frozen = typed.frozen.map(|frozen| FrozenRecord { rubric_score: None, ..frozen });
+    let plain = GradeRecord { by_rubric: false, typed_total: false, frozen, ..typed.clone() };
+    settle::put_grade(tx, assignment, Some(typed), &plain, Cause::Details)?;
+    Ok(score::put(tx, Some(stored), &MarkingRecord { adjustment: 0, feedback: plain.feedback, ..marking })?)
 }
 
 /// Returns true if a complete marking should become the grade, although the current grade wasn't calculated from it.

@@ -3,6 +3,7 @@
 use lectern_grading::derive::{self, Score, Source};
 use lectern_proto::internal::v1::GradeRecord;
 
+use crate::records::grade;
 use crate::records::origin::Origin;
 
 /// The cause of a change to a grade.
@@ -86,5 +87,9 @@ fn falls(before: &GradeRecord, after: Option<&GradeRecord>) -> bool {
         waived: grade.late_waived,
         units: 0,
     };
-    derive::falls((score(before), possible_before), (Some(score(after)), possible))
+    let stored = match grade::unscaled_deduction(before, possible) {
+        Some(deducted) => (Score { deducted, ..score(before) }, possible),
+        None => (score(before), possible_before),
+    };
+    derive::falls(stored, (Some(score(after)), possible))
 }

@@ -18,7 +18,7 @@ use crate::records::checks::{checker, of_attempt, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, written};
-use crate::records::{audience, dates, late_rules, policy, team_dates};
+use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
@@ -193,6 +193,9 @@ impl<'a> Facts<'a> {
             for attempt in work.attempts.iter_mut().filter(|_| best_counts || follows_tests) {
                 let result = share::of_result(store, assignment, user_id, attempt.number)?;
                 attempt.result = result.map(|(score, total)| Raw::Share(score, total));
+                attempt.is_ungraded = follows_tests
+                    && rules.has_causes
+                    && share::of_grade(store, assignment, user_id, attempt.number)?.is_none();
             }
             if reads_results {
                 facts.follow_rubric_tests(store, user_id, &mut work)?;
@@ -226,7 +229,8 @@ impl<'a> Facts<'a> {
             source: self.source(grade),
             attempt: grade.attempt,
             entered: grade.entered_score,
-            deducted: grade.points_deducted,
+            deducted: grade::unscaled_deduction(grade, points_possible(self.assignment))
+                .unwrap_or(grade.points_deducted),
             waived: grade.late_waived,
             units: if grade.attempt == self.stored_counted() { units } else { units.min(self.cell.late_days) },
         })
@@ -409,8 +413,11 @@ impl<'a> Facts<'a> {
         let Some(settings) = &self.assignment.settings else { return Ok(()) };
         let by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));
         if let Some(grade) = self.record()
-            && dates::effective(view.store, rules.course, self.assignment, user_id)?.is_missing(settings, view.now_ms)
+            && let dates = dates::effective(view.store, rules.course, self.assignment, user_id)?
+            && dates.is_missing(settings, view.now_ms)
         {
+            let is_away = missing::is_moved_into_absence(view.store, self.assignment, &dates, user_id)?;
+            let by_policy = by_policy.filter(|_| !is_away);
             let former = grade.points_possible.filter(|_| rules.has_causes);
             let scaled = former.and_then(|former| points::share(grade.entered_score, former, work.possible));
             let adjusted = scaled.unwrap_or(grade.entered_score);

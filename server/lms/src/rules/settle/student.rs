@@ -8,7 +8,7 @@ use lectern_proto::v1::{ScoreStep, ScoreStepKind};
 use crate::access::context::View;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::origin::Origin;
-use crate::records::retention;
+use crate::records::{grade, retention};
 use crate::rules::settle::Cause;
 use crate::rules::settle::facts::{Facts, RuleChange, Rules, Trigger};
 use crate::rules::settle::team_limits::TeamLimits;
@@ -113,7 +113,9 @@ impl<'a> Student<'a> {
             }
             let changed_from =
                 if let (Trigger::Rules(change), true) = (trigger, is_target) { change.former_points } else { None };
-            let stored_points = facts.grade.as_ref().and_then(|grade| grade.points_possible);
+            let stored_points = facts.grade.as_ref().and_then(|grade| {
+                grade::unscaled_deduction(grade, work.possible).map_or(grade.points_possible, |_| Some(work.possible))
+            });
             student.former_points.push(stored_points.or(changed_from).unwrap_or(work.possible));
             student.guards.push(guard(rules, &facts, &work, trigger, is_target));
             student.causes.push(trigger.cause(is_target));
@@ -142,6 +144,11 @@ impl<'a> Student<'a> {
             let mut frozen = falling(Guard::Frozen);
             if frozen.is_empty() {
                 frozen = falling(Guard::Posted);
+                // Grades that stay frozen come first, because the late days that they leave may save the others.
+                let was_frozen = |at: &usize| self.has_causes && self.cells[*at].cell.frozen;
+                if frozen.iter().any(was_frozen) {
+                    frozen.retain(was_frozen);
+                }
             }
             if frozen.is_empty() {
                 return outcomes;
@@ -158,7 +165,7 @@ impl<'a> Student<'a> {
         let Some(at) = at.filter(|at| self.works[*at].frozen.is_none()) else { return false };
         let (Some(new), Some(stored)) = (outcomes[at].score, self.cells[at].stored_score()) else { return false };
         let limit = self.deduction_limit(at, &stored, &new).filter(|limit| *limit < new.deducted);
-        let limited = limit.map(|deducted| Score { deducted, units: stored.units.max(new.units), ..new });
+        let limited = limit.map(|deducted| Score { deducted, units: stored.units, ..new });
         self.keeps_stored = self.cells[at].cell.posted
             && !self.causes[at].may_lower()
             && self.falls(at, &Outcome { score: limited.or(Some(new)), ..outcomes[at] });
@@ -194,6 +201,14 @@ impl<'a> Student<'a> {
             && (new.source, new.attempt) == (stored.source, stored.attempt);
         (self.has_causes && is_same_work && new.entered > stored.entered)
             .then_some(Score { entered: new.entered, ..stored })
+    }
+
+    /// Returns the allowance units that the assignment with this number could spend at `at_ms`, if it weren't frozen.
+    pub(super) fn units_after_freeze(mut self, number: u32, at_ms: i64) -> Option<u32> {
+        let at = self.cells.iter().position(|facts| facts.assignment.number == number)?;
+        self.guards[at] = Guard::Free;
+        self.derive();
+        Some(derive::units_available(&self.works, &self.bank, self.works[at].rule.allowance()?, at, at_ms))
     }
 
     /// Returns the former points possible of the grade at index `at`, if they have just changed and it must not fall.

@@ -361,7 +361,9 @@ impl<'a> Writer<'_, 'a> {
                 before.unscaled.or(Some(unscaled)).filter(|it| it.points_possible != self.work.possible)
             }
             _ if self.cause == Cause::Consent && after.frozen.is_none() => None,
-            _ => before.unscaled.filter(|_| after.points_deducted <= before.points_deducted),
+            _ => before.unscaled.filter(|it| {
+                after.points_deducted <= before.points_deducted && it.points_possible != self.work.possible
+            }),
         };
         let result =
             |grade: &GradeRecord| (grade.entered_score, grade.points_deducted, grade.attempt, grade.late_waived);

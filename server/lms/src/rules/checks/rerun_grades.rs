@@ -1,0 +1,62 @@
+//! Updates a student's grade when a rerun is applied or undone.
+//!
+//! The earlier result normally gives the earlier grade again. A frozen grade doesn't follow from its result, so it is
+//! saved.
+
+use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
+
+use crate::access::context::Tx;
+use crate::records::grade;
+use crate::rules::checks::scores::{self, Occasion};
+use crate::rules::settle::{self, Cause};
+use crate::rules::{grading, saved_grades};
+use crate::store::refusal::Result;
+use crate::store::words::trail;
+use crate::store::{levels, lookup};
+
+/// Grades the rerun's result. Returns the grade that it replaced, if that was frozen.
+pub(super) fn apply(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<Option<BulkGradeRecord>> {
+    let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let frozen = before.filter(|it| it.frozen.is_some() && tx.context.feature_level >= levels::SCORE_CAUSES);
+    let saved = saved_grades::save(tx, frozen.as_ref())?;
+    scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
+    let after = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let is_replaced = frozen.is_some() && frozen != after;
+    Ok(is_replaced.then(|| BulkGradeRecord { revision: after.map_or(0, |it| it.revision), ..saved }))
+}
+
+/// Grades the earlier result again. `saved` is what [`apply`] returned.
+pub(super) fn undo(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    saved: Option<BulkGradeRecord>,
+) -> Result<()> {
+    let current = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
+    let saved = saved.filter(|saved| saved_grades::is_untouched(saved, current.as_ref()));
+    let Some(BulkGradeRecord { before: Some(frozen), late_days, .. }) = saved else {
+        return scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun);
+    };
+    let frozen = GradeRecord {
+        revision: grade::next_revision(&*tx.store, &assignment.assignment_id, user_id, current.as_ref())?,
+        graded_at_ms: tx.now_ms(),
+        given_revision: None,
+        // If the rerun removed the grade, its files are gone.
+        feedback_file_ids: Vec::new(),
+        ..frozen
+    };
+    let restored = saved_grades::with_current_details(frozen, current.as_ref());
+    settle::put_grade(tx, assignment, current.as_ref(), &restored, Cause::Undo)?;
+    saved_grades::restore_late_days(tx, assignment, &restored, late_days)?;
+    let student = lookup::person(&*tx.store, user_id)?;
+    let report = grading::Report { student: &student, action: "grade.check", reason: &trail::rerun_undone() };
+    report.write(tx, course, assignment, current.as_ref(), &restored)?;
+    settle::rules_changed_now(tx, course, assignment, user_id)?;
+    scores::update_grade(tx, course, assignment, user_id, Occasion::Review)
+}

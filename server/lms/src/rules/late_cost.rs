@@ -1,0 +1,138 @@
+//! Tells a student beforehand what submitting late would cost (the *terms*), and refuses late work that the allowance
+//! must cover and doesn't.
+
+use lectern_grading::late_quote::{self, Quote};
+use lectern_grading::late_rule::{self, LATE_DAYS, Rule};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
+use lectern_proto::v1::{self, GradingPolicy, LatePayer};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::allowances::{Account, Book};
+use crate::records::assignment::points_possible;
+use crate::records::dates::{self, EffectiveDates};
+use crate::records::late_terms::{payers, submitters};
+use crate::records::{late_rules, policy, time_request};
+use crate::rules::settle;
+use crate::store::refusal::{Result, refuse};
+use crate::store::words::because;
+use crate::store::{StoreResult, levels, lookup};
+
+/// Corrects the units of the payers whose grade is frozen. It may hold units that the rules give to earlier work, and
+/// a new attempt ends the freeze.
+fn release_frozen_units(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    payers: &mut [LatePayer],
+) -> Result<()> {
+    for payer in payers {
+        if let (Some(student), Some(units)) = (&payer.student, &mut payer.units) {
+            *units = settle::units_after_freeze(view, course, assignment, &student.user_id)?.unwrap_or(*units);
+        }
+    }
+    Ok(())
+}
+
+/// Checks whether work submitted at `at_ms` must be refused because too little of an allowance, such as late days, is
+/// left. If so, returns the name of that allowance.
+pub(crate) fn unpaid_allowance(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    dates: &EffectiveDates,
+    at_ms: i64,
+) -> Result<Option<String>> {
+    let Some(due_ms) = dates.due_at_ms.filter(|_| dates.is_late(at_ms) && !dates.excused) else { return Ok(None) };
+    let store = view.store;
+    let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
+    let settings = late_rules::settings(store, &policy, assignment)?;
+    if !settings.refuse_unpaid {
+        return Ok(None);
+    }
+    let book = Book::open(store, &course.course_id, &policy)?;
+    let mut payers = payers(store, &book, assignment, &settings, &submitters(store, assignment, user_id)?)?;
+    release_frozen_units(view, course, assignment, &mut payers)?;
+    let rule = Rule { settings, calendar: late_rules::calendar(course, &policy) };
+    let Quote { refused, .. } =
+        late_quote::quote(&rule, &payers, points_possible(assignment), rule.late_ms(due_ms, at_ms));
+    Ok(refused.then_some(rule.settings.allowance))
+}
+
+/// Refuses work submitted at `at_ms` if the late rule requires allowance units for it, and too few are left.
+pub(crate) fn require_lateness_paid(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    at_ms: i64,
+) -> Result<()> {
+    let dates = dates::effective(view.store, course, assignment, user_id)?;
+    match unpaid_allowance(view, course, assignment, user_id, &dates, at_ms)? {
+        Some(allowance) => refuse(because::lateness_unpaid(&assignment.slug, &allowance)),
+        None => Ok(()),
+    }
+}
+
+/// The data needed to show the calling student what late work and retakes cost in a course.
+pub(crate) struct Terms {
+    policy: GradingPolicy,
+    book: Book,
+    account: Account,
+}
+
+impl Terms {
+    /// Reads the course's grading policy and the calling student's allowances. Returns `None` for staff, or if the
+    /// cluster's feature level doesn't support late rules.
+    pub(crate) fn of_caller(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Self>> {
+        if access.is_staff() || view.store.feature_level()? < levels::LATE_RULES {
+            return Ok(None);
+        }
+        let policy = policy::read(view.store, &access.course.course_id)?.policy.unwrap_or_default();
+        let book = Book::open(view.store, &access.course.course_id, &policy)?.for_students();
+        let account = book.account(view.store, view.actor.user_id())?;
+        Ok(Some(Self { policy, book, account }))
+    }
+
+    /// Fills in the student's remaining late days and other allowances in a `ListMyGrades` response.
+    pub(crate) fn add_to_grades(&self, grades: &mut v1::ListMyGradesResponse) {
+        grades.late_days_left = self.account.left(LATE_DAYS, None);
+        grades.allowances = self.account.balances();
+    }
+
+    /// Fills in `assignment.late_terms`, which tells the student what submitting late or taking a retake would cost.
+    pub(crate) fn add_to_assignment(
+        &self,
+        view: &View<'_>,
+        access: &CourseAccess,
+        record: &AssignmentRecord,
+        assignment: &mut v1::Assignment,
+    ) -> Result<()> {
+        let (store, user_id, course) = (view.store, view.actor.user_id(), &access.course);
+        let (Some(mine), Some(settings)) = (&mut assignment.mine, &record.settings) else { return Ok(()) };
+        let rule = late_rules::settings(store, &self.policy, record)?;
+        let mut all = Vec::new();
+        if mine.due_at_ms.is_some() && !mine.excused && dates::takes_submissions(settings) {
+            // Older clients don't know `late_terms`, and read only these two fields.
+            mine.late_policy = late_rule::simple_policy(&rule.steps);
+            mine.late_days_left = self.account.left(&rule.allowance, None);
+            let units = self.account.left_for(record, &rule.allowance);
+            all.push(LatePayer { student: Some(lookup::person(store, user_id)?), units });
+            all.extend(payers(store, &self.book, record, &rule, &submitters(store, record, user_id)?[1..])?);
+            release_frozen_units(view, course, record, &mut all)?;
+        }
+        let retake = settings.retake.as_ref().filter(|_| !self.account.has_taken(record));
+        let request = time_request::read(store, record, user_id)?;
+        assignment.late_terms = Some(v1::LateTerms {
+            time_zone: course.time_zone.clone(),
+            days_off: self.policy.days_off.clone().filter(|_| rule.working_days),
+            grace_seconds: course.grace_seconds,
+            payers: all,
+            retake_units_left: retake.map(|retake| self.account.left(&retake.allowance, None).unwrap_or(0)),
+            request: request.map(|request| time_request::to_proto(store, course, record, request)).transpose()?,
+            rule: Some(rule),
+        });
+        Ok(())
+    }
+}

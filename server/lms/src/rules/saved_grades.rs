@@ -1,0 +1,59 @@
+//! Saves a grade before a bulk change or a rerun of the tests, so that an undo can bring it back.
+
+use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, GradeRecord, SubmissionRecord};
+
+use crate::access::context::Tx;
+use crate::records::grade;
+use crate::rules::gradebook_cells;
+use crate::store::keys::key3;
+use crate::store::{StoreExt, StoreResult, levels, tables};
+
+/// Returns the record that saves `before`. The caller adds the revision that replaces it. Feedback is omitted, because
+/// an undo keeps the current feedback.
+pub(crate) fn save(tx: &Tx<'_, '_>, before: Option<&GradeRecord>) -> StoreResult<BulkGradeRecord> {
+    let late_days = match before.filter(|_| tx.context.feature_level >= levels::SCORE_CAUSES) {
+        Some(grade) => tx.store.record(tables::Submissions, &attempt_key(grade))?.map_or(0, |it| it.late_days),
+        None => 0,
+    };
+    let before = before.map(|grade| GradeRecord { feedback: String::new(), ..grade.clone() });
+    Ok(BulkGradeRecord { before, revision: 0, late_days })
+}
+
+/// Returns true if nobody has changed the score since the change that saved it.
+pub(crate) fn is_untouched(saved: &BulkGradeRecord, current: Option<&GradeRecord>) -> bool {
+    current.is_some_and(|now| now.restored_revision == Some(saved.revision))
+        || grade::is_unchanged_since(current, saved.revision)
+}
+
+/// Returns a saved grade with the current feedback and posting status, since neither was part of the change.
+pub(crate) fn with_current_details(saved: GradeRecord, current: Option<&GradeRecord>) -> GradeRecord {
+    let Some(now) = current else { return saved };
+    GradeRecord {
+        feedback: now.feedback.clone(),
+        feedback_file_ids: now.feedback_file_ids.clone(),
+        posted: now.posted,
+        posted_at_ms: now.posted_at_ms,
+        ..saved
+    }
+}
+
+/// Gives a restored grade the late days that it had, if it is frozen. The rules decide those of any other grade. The
+/// caller must settle the student's work afterwards.
+pub(crate) fn restore_late_days(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    restored: &GradeRecord,
+    late_days: u32,
+) -> StoreResult<()> {
+    let key = attempt_key(restored);
+    let attempt = tx.store.record(tables::Submissions, &key)?;
+    let Some(attempt) = attempt.filter(|it| restored.frozen.is_some() && it.late_days < late_days) else {
+        return Ok(());
+    };
+    tx.put(tables::Submissions, key, &SubmissionRecord { late_days, ..attempt });
+    gradebook_cells::change(tx, assignment, &restored.user_id, |cell| cell.late_days = cell.late_days.max(late_days))
+}
+
+fn attempt_key(grade: &GradeRecord) -> Vec<u8> {
+    key3(&grade.assignment_id, &grade.user_id, grade.attempt)
+}
