@@ -43,11 +43,10 @@ missing_tools() {
   have_libclang || printf 'libclang\n'
 }
 
+# libclang-cpp, which other packages bring, is another library.
 have_libclang() {
   [ -n "${LIBCLANG_PATH:-}" ] && return 0
-  ldconfig -p 2>/dev/null | grep -q 'libclang[-.]' && return 0
-  compgen -G '/usr/lib/llvm-*/lib/libclang*.so*' >/dev/null && return 0
-  compgen -G '/usr/lib*/libclang*.so*' >/dev/null && return 0
+  { ldconfig -p || true; ls /usr/lib/llvm-*/lib /usr/lib* || true; } 2>/dev/null | grep -E 'libclang(-[0-9.]+)?\.so' >/dev/null && return 0
   command -v xcrun >/dev/null 2>&1
 }
 
