@@ -80,6 +80,8 @@ fn restored_majority_overwrites_nothing() {
     class.cluster.await_doctor("`lectern-server recover` on one that was not restored");
 
     class.cluster.kill(1);
+    let preview = server(&["recover", "--data", class.cluster.data_dir(2).to_str().unwrap()]);
+    assert!((preview.stdout + &preview.stderr).contains("THIS NODE was restored from an old copy"));
     server(&["recover", "--yes", "--data", class.cluster.data_dir(1).to_str().unwrap()]).ok();
     server(&["set-aside", "--data", class.cluster.data_dir(2).to_str().unwrap()]).ok();
     for node in [1, 2] {

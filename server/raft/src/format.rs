@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `a` + node, big-endian | an index that the peer has applied, so its log must reach at least that far |
 //! | `c` + node, big-endian | why the node's history can't be trusted |
+//! | `d` + term, big-endian | index, term and digest of the term's second entry, once its first is compacted |
 //! | `e` + index, big-endian | the log entry |
 //! | `i` + node, big-endian | the first incarnation seen for the peer |
 //! | `r` + node, big-endian | empty; marks the node as removed from the cluster |
@@ -49,6 +50,8 @@ pub(crate) const REMOVED: (&[u8], &[u8]) = (b"r", b"s");
 pub(crate) const MET: (&[u8], &[u8]) = (b"w", b"x");
 /// The key range of the conflicts between histories.
 pub(crate) const CONFLICTS: (&[u8], &[u8]) = (b"c", b"d");
+/// The key range of the compacted terms' openings.
+pub(crate) const OPENINGS: (&[u8], &[u8]) = (b"d", b"e");
 /// The key range of the peers' sightings.
 pub(crate) const SIGHTINGS: (&[u8], &[u8]) = (b"s", b"t");
 /// The exclusive upper bound of all term keys.
@@ -87,6 +90,10 @@ pub(crate) fn met_key(node: NodeId) -> Vec<u8> {
 
 pub(crate) fn conflict_key(node: NodeId) -> Vec<u8> {
     numbered(b'c', node)
+}
+
+pub(crate) fn opening_key(term: u64) -> Vec<u8> {
+    numbered(b'd', term)
 }
 
 pub(crate) fn sighting_key(node: NodeId) -> Vec<u8> {

@@ -145,8 +145,8 @@ impl<D: Disk> Replica<D> {
         let is_trusted = members.is_empty() || members.contains(&by.node);
         if by.cluster_id == me.cluster_id && by.epoch == me.epoch && by.node != me.node && is_trusted {
             self.stopping = Some(format!(
-                "node {} says that this node was removed from the cluster. A number is never used twice: empty the data directory, and \
-                 let it join again under a new one",
+                "node {} says that this node was removed from the cluster. A number is never used twice: keep its data with \
+                 `lectern-server set-aside`, and let it join again under a new one",
                 by.node
             ));
         }

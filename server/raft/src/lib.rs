@@ -152,7 +152,7 @@ pub use effect::{Committed, CommittedKind, Effect, Persist, Refused, Reply, Role
 pub use error::{OpenError, REPLACE_NODE};
 pub use failpoints::Failpoint;
 pub use hello::{Greeting, Hello, HelloRejection};
-pub use history::{Conflict, Histories, History, Run, Sighting, begin_run};
+pub use history::{Conflict, Histories, History, Run, Sample, Samples, Sighting, begin_run};
 pub use input::{Input, RequestId, SnapshotMeta};
 pub use inspect::{InspectedEntry, LogView, configuration_change, inspect, inspect_entries};
 pub use log::{

@@ -159,14 +159,14 @@ impl Peers {
         }
         if epoch < me.epoch {
             return Err(format!(
-                "this cluster was recovered after a lost majority and is at epoch {}; node {node} is still at epoch {epoch}: empty its \
-                 data directory and let it join again",
+                "this cluster was recovered after a lost majority and is at epoch {}; node {node} is still at epoch {epoch}: set its \
+                 data aside and let it join again",
                 me.epoch
             ));
         }
         if epoch > me.epoch {
             return Err(format!(
-                "node {} is still at epoch {} and was left behind when the cluster was recovered: empty its data directory and let it \
+                "node {} is still at epoch {} and was left behind when the cluster was recovered: set its data aside and let it \
                  join again",
                 me.node, me.epoch
             ));
@@ -230,7 +230,7 @@ impl Peers {
         // removed.
         if self.is_removed(node) || (outside && greeting.member && behind) {
             let reason = format!(
-                "node {node} was removed from the cluster, and a number is never used twice: empty its data directory and let it join \
+                "node {node} was removed from the cluster, and a number is never used twice: set its data aside and let it join \
                  under a new one"
             );
             return Err(HelloRejection { reason, removed: !mutated(Mutation::RemovedNotTold) });

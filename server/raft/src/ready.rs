@@ -13,6 +13,7 @@ use raft::{
 use crate::{
     Committed, CommittedKind, Disk, Effect, Persist, Replica, Reply, codec,
     compaction::Bounds,
+    history::keep_openings,
     log::Log,
     members,
     mutation::{Mutation, mutated},
@@ -190,6 +191,7 @@ impl<D: Disk> Replica<D> {
         if entries.is_empty() {
             return;
         }
+        self.witness.samples.update(self.raw.store(), &entries);
         let mut committed = Vec::with_capacity(entries.len());
         for mut entry in entries {
             assert_eq!(entry.index, self.dispatched + 1, "entries must be dispatched once, in order");
@@ -354,7 +356,8 @@ impl<D: Disk> Replica<D> {
         let bounds = Bounds { safe: self.applied.min(durable), snapshot: log.snapshots.get_mut().compaction_limit() };
         let requested = bounds.requested_cut(&log.term_index, self.compact_through);
         if let Some(through) = self.config.retention().cut(&log.term_index, bounds, self.now).max(requested) {
-            let batch = log.compact(through);
+            let mut batch = keep_openings(log, self.applied.min(durable).min(through + 1));
+            batch.ops.extend(log.compact(through).ops);
             self.compacting = true;
             self.effects.push(Effect::Compact { through, batch });
         }

@@ -17,14 +17,15 @@
 //!    updates the roster with [`crate::membership::Roster::apply_recovery`], and syncs.
 //! 3. [`finish_recovery`] allows the node to start again. The node elects itself and commits all entries in its log.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use raft::eraftpb::{ConfState, Entry, EntryType};
 
 use crate::{
-    Applied, Batch, Disk, Identity, NodeId, OpenError, bootstrap_state,
+    Applied, Batch, Conflict, Disk, Identity, NodeId, OpenError, bootstrap_state,
     conf_state::voters,
     format::{self, entry_key},
+    history::load_conflicts,
     load_identity,
     log::{Log, SCAN_BYTES},
     members,
@@ -45,6 +46,8 @@ pub struct RecoveryPreview {
     pub voters: Vec<NodeId>,
     /// All other nodes. Recovery removes them from the cluster.
     pub to_remove: Vec<NodeId>,
+    /// The members that were rolled back, including this node, or that hold another history.
+    pub conflicts: BTreeMap<NodeId, Conflict>,
 }
 
 /// The result of [`recover`].
@@ -75,11 +78,27 @@ impl RecoveryPreview {
              The others ({}) are given up: stop each, keep its data with\n\
              `lectern-server set-aside`, and let it join again.\n\
              \n\
-             Look at the other survivors first, and recover the one whose log ends at the\n\
-             highest term, then the highest entry.\n",
+             {}\n",
             list(&self.voters),
-            list(&self.to_remove)
+            list(&self.to_remove),
+            self.advice()
         )
+    }
+
+    /// Says how to choose among the survivors. After a rollback, the highest term may belong to the wrong history.
+    fn advice(&self) -> String {
+        let describe = |(node, conflict): (&NodeId, &Conflict)| match conflict {
+            _ if *node == self.identity.node => "THIS NODE was restored from an old copy, and lacks acknowledged changes.".into(),
+            Conflict::RolledBack => format!("Node {node} was restored from an old copy, and lacks acknowledged changes."),
+            Conflict::Forked => format!("Node {node} holds other acknowledged changes than this one."),
+        };
+        let rule = if self.conflicts.is_empty() {
+            "Look at the other survivors first, and recover the one whose log ends at the\n\
+             highest term, then the highest entry."
+        } else {
+            "Recover a node whose history should continue, even if another has a higher term."
+        };
+        self.conflicts.iter().map(describe).chain([rule.to_owned()]).collect::<Vec<String>>().join("\n")
     }
 }
 
@@ -101,6 +120,8 @@ pub fn preview_recovery<D: Disk>(disk: &D, applied: &Applied) -> Result<Recovery
     if voters(&applied.conf_state) == [node] {
         return refuse("it is the only voter: start it, it needs nobody else");
     }
+    let mut conflicts = load_conflicts(disk)?;
+    conflicts.retain(|node, _| known.contains(node));
     let initial_voters = bootstrap_state(disk)?.conf_state.voters;
     let to_remove: BTreeSet<NodeId> = known.into_iter().chain(initial_voters).filter(|other| *other != node).collect();
     Ok(RecoveryPreview {
@@ -109,6 +130,7 @@ pub fn preview_recovery<D: Disk>(disk: &D, applied: &Applied) -> Result<Recovery
         applied: applied.index,
         voters: voters(&applied.conf_state),
         to_remove: to_remove.into_iter().collect(),
+        conflicts,
         identity,
     })
 }

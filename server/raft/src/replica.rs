@@ -116,7 +116,7 @@ impl<D: Disk> Replica<D> {
         recovery::refuse_unfinished(&disk)?;
         let log = Log::open(disk, &config.hello, &applied, config.cache_bytes, now)?;
         let stored_peers = load_peers(&log.disk, config.node)?;
-        let witness = Witness::load(&log.disk, config.node, now)?;
+        let witness = Witness::load(&log, applied.index, config.node)?;
         log.snapshots.borrow_mut().configure(config.snapshot_timeouts());
         let raw = RawNode::new(&config.raft(applied.index), log, logger)
             .map_err(|error| OpenError::Config(error.to_string()))?;

@@ -1,7 +1,7 @@
 //! Converts the history in a hello between the wire format and the replica's types.
 
-use lectern_proto::internal::v1::{Hello, NodeHistory, NodeRun, NodeSighting};
-use lectern_raft::{Conflict, History, Run, Sighting};
+use lectern_proto::internal::v1::{CommandSample, Hello, NodeHistory, NodeRun, NodeSighting};
+use lectern_raft::{Conflict, History, Run, Sample, Samples, Sighting};
 
 pub(super) fn encode(history: History) -> NodeHistory {
     let run = |Run { number, id }| Some(NodeRun { number, id });
@@ -10,10 +10,13 @@ pub(super) fn encode(history: History) -> NodeHistory {
         run: run(seen.run),
         applied_index: seen.applied,
     };
+    let sample = |Sample { index, term, digest }| CommandSample { index, term, digest };
     NodeHistory {
         run: run(history.run),
         applied_index: history.applied_index,
         applied_term: history.applied_term,
+        opening: history.samples.opening.map(sample),
+        latest: history.samples.latest.map(sample),
         sighting: history.sighting.map(sighting),
         rolled_back: history.conflict == Some(Conflict::RolledBack),
         forked: history.conflict == Some(Conflict::Forked),
@@ -24,11 +27,13 @@ pub(super) fn decode(history: NodeHistory) -> History {
     let sighting = |seen: NodeSighting| {
         Some(Sighting { incarnation: seen.incarnation, run: run(seen.run?), applied: seen.applied_index })
     };
+    let sample = |CommandSample { index, term, digest }| Sample { index, term, digest };
     let fork = history.forked.then_some(Conflict::Forked);
     History {
         run: history.run.map(run).unwrap_or_default(),
         applied_index: history.applied_index,
         applied_term: history.applied_term,
+        samples: Samples { opening: history.opening.map(sample), latest: history.latest.map(sample) },
         sighting: history.sighting.and_then(sighting),
         conflict: history.rolled_back.then_some(Conflict::RolledBack).or(fork),
     }

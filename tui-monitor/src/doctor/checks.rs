@@ -89,7 +89,9 @@ fn nodes(facts: &Facts, report: &mut Report) -> String {
     let (voters, up) = cluster.voter_counts();
     let rolled_back = lost_history(facts, report);
     if cluster.leader.is_none() {
-        let remedy = if !rolled_back.is_empty() {
+        let remedy = if !forks(facts).is_empty() {
+            "See the finding about different changes."
+        } else if !rolled_back.is_empty() {
             "See the findings about old copies."
         } else if up * 2 > voters {
             "An election takes a second, so check again. If it lasts, see the other findings."
@@ -146,7 +148,9 @@ fn lost_history(facts: &Facts, report: &mut Report) -> BTreeSet<u64> {
     let has_majority = voters.difference(&rolled_back).count() * 2 > voters.len();
     for node in &rolled_back {
         let rejoin = format!("`lectern-server set-aside` on node {node}, and let it join again");
-        let remedy = if has_majority {
+        let remedy = if !forks(facts).is_empty() {
+            format!("First recover the history that should continue, as below. Then run {rejoin}.")
+        } else if has_majority {
             format!("Run {rejoin}. Then run `lectern-monitor remove {node}`.")
         } else {
             format!("Stop all nodes, and run `lectern-server recover` on one that was not restored. Then run {rejoin}.")
@@ -157,11 +161,7 @@ fn lost_history(facts: &Facts, report: &mut Report) -> BTreeSet<u64> {
             remedy,
         );
     }
-    let mut forks = BTreeSet::new();
-    for NodeStatus { node_id, forked_nodes, .. } in facts.answers() {
-        forks.extend(forked_nodes.iter().map(|other| (*node_id.min(other), *node_id.max(other))));
-    }
-    for (one, other) in forks.iter().filter(|(one, other)| !rolled_back.contains(one) && !rolled_back.contains(other)) {
+    for (one, other) in forks(facts) {
         report.add(
             Level::Problem,
             format!("Nodes {one} and {other} hold different acknowledged changes, and refuse each other."),
@@ -170,6 +170,17 @@ fn lost_history(facts: &Facts, report: &mut Report) -> BTreeSet<u64> {
         );
     }
     rolled_back
+}
+
+/// Returns the pairs of nodes that hold different histories, although neither was restored from an old copy.
+fn forks(facts: &Facts) -> BTreeSet<(u64, u64)> {
+    let was_restored = |number: &u64| facts.answers().any(|node| node.rolled_back_nodes.contains(number));
+    let mut forks = BTreeSet::new();
+    for NodeStatus { node_id, forked_nodes, .. } in facts.answers() {
+        forks.extend(forked_nodes.iter().map(|other| (*node_id.min(other), *node_id.max(other))));
+    }
+    forks.retain(|(one, other)| !was_restored(one) && !was_restored(other));
+    forks
 }
 
 /// Reports a node that answers `doctor`, but that the leader or another node can't work with.
@@ -288,8 +299,9 @@ fn disks(facts: &Facts, report: &mut Report) -> String {
 
 fn backups(facts: &Facts, report: &mut Report) -> String {
     for (node, _) in facts.maintenance().filter(|(_, it)| it.backup_damaged) {
-        let remedy = "Check both disks. `systemctl start lectern-backup` on that node replaces damaged files.";
-        report.add(Level::Problem, format!("The backup of node {node} failed its verification."), remedy);
+        let remedy = "Check both disks. `systemctl start lectern-backup` on that node replaces damaged files. If this \
+                      stays, see docs/operating/backups.md.";
+        report.add(Level::Problem, format!("A backup of node {node} failed its verification."), remedy);
     }
     let set_up = "On a node: `sudo lectern-server setup --host NAME --backup-to DIR`";
     let made = facts.maintenance().filter_map(|(node, it)| Some((it.last_backup_at_ms?, node, it.backup_shares_disk)));

@@ -5,20 +5,23 @@
 //! stops. Because a node only judges itself, a delayed message can't stop a healthy node.
 //!
 //! **Forks.** Nodes that were rolled back can commit other entries before they meet a witness, and pass them on to a
-//! healthy node. Two nodes whose committed entries have different terms refuse each other until one is removed. Neither
-//! stops, because only an operator can choose between the two histories.
+//! healthy node. Two nodes whose committed entries differ in their terms or their content (`samples.rs`) refuse each
+//! other until one is removed. Neither stops, because only an operator can choose between the two histories.
 
 mod runs;
+mod samples;
 
 use std::collections::BTreeMap;
 
 use raft::eraftpb::{Message, MessageType};
 
 pub use runs::{Run, Sighting, begin_run};
+pub(crate) use samples::keep_openings;
+pub use samples::{Sample, Samples};
 
 use crate::{
     Disk, Effect, Greeting, HelloRejection, NodeId, OpenError, Replica, format,
-    log::{node_id_from_key, scan_all},
+    log::{Log, node_id_from_key, scan_all},
     members,
 };
 
@@ -45,6 +48,8 @@ pub struct History {
     pub applied_index: u64,
     /// The term of that entry.
     pub applied_term: u64,
+    /// Digests of commands that the sender knows to be committed.
+    pub samples: Samples,
     /// The receiver's last report to the sender.
     pub sighting: Option<Sighting>,
     /// What the receiver must record about the sender.
@@ -58,6 +63,7 @@ pub struct Histories {
     run: Run,
     applied_index: u64,
     applied_term: u64,
+    samples: Samples,
     sightings: BTreeMap<NodeId, Sighting>,
     /// The nodes that are refused. Includes this node if it was rolled back.
     pub conflicts: BTreeMap<NodeId, Conflict>,
@@ -72,16 +78,26 @@ impl Histories {
             run: self.run,
             applied_index: self.applied_index,
             applied_term: self.applied_term,
+            samples: self.samples,
             sighting: self.sightings.get(&peer).cloned(),
             conflict: self.conflicts.get(&self.node).or(fork).copied(),
         }
     }
 }
 
+/// Proof that this node has lost entries.
+struct Rollback {
+    /// An entry that it had applied.
+    applied: u64,
+    /// The earlier entry at which its log then ended.
+    last: u64,
+}
+
 /// The replica's state for detecting lost history.
 #[derive(Default)]
 pub(crate) struct Witness {
     run: Run,
+    pub(crate) samples: Samples,
     sightings: BTreeMap<NodeId, Sighting>,
     /// Each peer's sighting as it was last written, with the time of the write.
     written: BTreeMap<NodeId, (Sighting, u64)>,
@@ -91,19 +107,30 @@ pub(crate) struct Witness {
 }
 
 impl Witness {
-    pub(crate) fn load<D: Disk>(disk: &D, me: NodeId, now: u64) -> Result<Self, OpenError> {
-        let mut witness = Self { run: runs::current(disk)?, ..Self::default() };
+    pub(crate) fn load<D: Disk>(log: &Log<D>, applied: u64, me: NodeId) -> Result<Self, OpenError> {
+        let disk = &log.disk;
+        let mut witness = Self {
+            run: runs::current(disk)?,
+            samples: Samples::load(log, applied),
+            conflicts: load_conflicts(disk)?,
+            ..Self::default()
+        };
         for (key, value) in scan_all(disk, format::SIGHTINGS)? {
             witness.sightings.insert(node_id_from_key(&key)?, Sighting::decode(&value)?);
         }
-        for (key, value) in scan_all(disk, format::CONFLICTS)? {
-            let [kind] = format::decode_numbers("conflict", &value)?;
-            let conflict = if kind == Conflict::RolledBack as u64 { Conflict::RolledBack } else { Conflict::Forked };
-            witness.conflicts.insert(node_id_from_key(&key)?, conflict);
-        }
-        witness.stop_at = witness.conflicts.contains_key(&me).then_some(now + STOP_DELAY_MS);
+        witness.stop_at = witness.conflicts.contains_key(&me).then_some(log.now + STOP_DELAY_MS);
         Ok(witness)
     }
+}
+
+pub(crate) fn load_conflicts<D: Disk>(disk: &D) -> Result<BTreeMap<NodeId, Conflict>, OpenError> {
+    let mut conflicts = BTreeMap::new();
+    for (key, value) in scan_all(disk, format::CONFLICTS)? {
+        let [kind] = format::decode_numbers("conflict", &value)?;
+        let conflict = if kind == Conflict::RolledBack as u64 { Conflict::RolledBack } else { Conflict::Forked };
+        conflicts.insert(node_id_from_key(&key)?, conflict);
+    }
+    Ok(conflicts)
 }
 
 impl<D: Disk> Replica<D> {
@@ -115,6 +142,7 @@ impl<D: Disk> Replica<D> {
             run: self.witness.run,
             applied_index: self.applied,
             applied_term: self.raw.store().term_index.term(self.applied).unwrap_or_default(),
+            samples: self.witness.samples,
             sightings: self.witness.sightings.clone(),
             conflicts: self.conflicts().collect(),
         }
@@ -161,10 +189,20 @@ impl<D: Disk> Replica<D> {
         let me = self.config.node;
         let peer = greeting.hello.node;
         // The rest of the handshake refuses such a peer, with a better reason.
-        if self.peers.check_identity(&self.config.hello, &greeting.hello).is_err() || self.peers.is_removed(peer) {
+        if self.peers.check_identity(&self.config.hello, &greeting.hello).is_err() {
             return Ok(());
         }
         let refuse = |reason| Err(HelloRejection { reason, removed: false });
+        // A removed node is no longer trusted to stop a member. But it must not be told that its data is obsolete.
+        if self.peers.is_removed(peer) {
+            if greeting.history.as_ref().is_some_and(|history| self.lacks_entries_of(history)) {
+                return refuse(format!(
+                    "node {peer} was removed, but holds acknowledged changes that node {me} lacks; keep its data \
+                     directory, and see \"Older disks\" in the manual"
+                ));
+            }
+            return Ok(());
+        }
         if let Some(history) = &greeting.history {
             if let Err(error) = self.compare_histories(peer, history) {
                 self.raw.store().fail(error.to_string());
@@ -192,28 +230,38 @@ impl<D: Disk> Replica<D> {
         if self.witness.stop_at.is_some() {
             return Ok(());
         }
-        if let Some(Sighting { incarnation, run, applied }) = &history.sighting
-            && *incarnation == self.config.hello.incarnation
-        {
-            let last = if *run == self.witness.run {
-                self.raw.raft.raft_log.last_index()
-            } else {
-                runs::log_end_after(&self.raw.store().disk, *run, self.witness.run)?
-            };
-            if last < *applied {
-                self.notice(format!(
-                    "node {peer} saw this node apply entry {applied}, but the log went back to entry {last}"
-                ));
-                self.withdraw();
-                return Ok(());
-            }
+        if let Some(Rollback { applied, last }) = self.own_rollback(history)? {
+            self.notice(format!("node {peer} saw this node apply entry {applied}, but the log went back to entry {last}"));
+            self.withdraw();
+            return Ok(());
         }
         if let Some(conflict) = history.conflict {
             self.record_conflict(peer, conflict);
-        } else if self.contradicts(history.applied_index, history.applied_term)? {
+        } else if self.is_fork(history)? {
             self.record_conflict(peer, Conflict::Forked);
         }
         Ok(())
+    }
+
+    /// Compares the peer's last sighting of this node with this node's disk.
+    fn own_rollback(&self, history: &History) -> Result<Option<Rollback>, OpenError> {
+        let sighting = history.sighting.as_ref().filter(|it| it.incarnation == self.config.hello.incarnation);
+        let Some(&Sighting { run, applied, .. }) = sighting else { return Ok(None) };
+        let last = if run == self.witness.run {
+            self.raw.raft.raft_log.last_index()
+        } else {
+            runs::log_end_after(&self.raw.store().disk, run, self.witness.run)?
+        };
+        Ok((last < applied).then_some(Rollback { applied, last }))
+    }
+
+    fn is_fork(&self, history: &History) -> Result<bool, OpenError> {
+        Ok(self.contradicts(history.applied_index, history.applied_term)?
+            || history.samples.differ_from(self.raw.store(), self.applied))
+    }
+
+    fn lacks_entries_of(&self, history: &History) -> bool {
+        matches!(self.own_rollback(history), Ok(Some(_))) || matches!(self.is_fork(history), Ok(true))
     }
 
     /// Returns true if no log can hold both an entry with this index and term, and this node's applied entries.
