@@ -23,34 +23,6 @@ pub(crate) struct LastBackup {
     pub(crate) is_damaged: bool,
 }
 
-/// The reason why a node's backup failed its verification.
-#[derive(Clone, Copy)]
-pub(super) enum Damage {
-    /// A file in the repository can't be read back. The next backup replaces it.
-    Repository,
-    /// The node's own files were damaged when they were backed up. Only a successful verification clears this.
-    Content,
-}
-
-impl Damage {
-    fn file_name(self) -> &'static str {
-        match self {
-            Self::Repository => "last-backup-damaged",
-            Self::Content => "last-backup-unusable",
-        }
-    }
-
-    pub(super) fn is_noted(self, data_dir: &Path) -> bool {
-        data_dir.join(self.file_name()).exists()
-    }
-
-    /// Notes or clears this damage. Does nothing if the directory isn't writable; the command reports damage anyway.
-    pub(super) fn set(self, data_dir: &Path, is_damaged: bool) {
-        let path = data_dir.join(self.file_name());
-        let _ignored = if is_damaged { fs::write(path, "") } else { fs::remove_file(path) };
-    }
-}
-
 /// Records a completed backup to `repository`.
 pub(super) fn record(data_dir: &Path, repository: &Path, created_at_ms: i64) -> io::Result<()> {
     let marker = data_dir.join(SHARES_DISK);
@@ -65,7 +37,7 @@ pub(super) fn record(data_dir: &Path, repository: &Path, created_at_ms: i64) -> 
 /// Returns the last completed backup.
 pub(crate) fn last(data_dir: &Path) -> Option<LastBackup> {
     let at_ms = fs::read_to_string(data_dir.join(LAST_BACKUP)).ok()?.trim().parse().ok()?;
-    let is_damaged = Damage::Repository.is_noted(data_dir) || Damage::Content.is_noted(data_dir);
+    let is_damaged = super::failures::any(data_dir);
     Some(LastBackup { at_ms, shares_disk: data_dir.join(SHARES_DISK).exists(), is_damaged })
 }
 

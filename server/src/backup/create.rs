@@ -15,7 +15,7 @@ use jiff::Timestamp;
 use lectern_lms::{StoreExt as _, Table, lookup};
 use lectern_proto::internal::v1::ClusterRecord;
 
-use super::age::Damage;
+use super::failures::{self, Failures};
 use super::error::io_error;
 use super::manifest::{self, BackedUpFile, Manifest};
 use super::progress::Progress;
@@ -49,11 +49,14 @@ pub(super) struct Created {
 /// Unless `reread` is set, skips an immutable file if an earlier backup has a file with the same name, length and
 /// modification time.
 pub(super) fn create(data_dir: &Path, root: &Path, passphrase: &[u8], reread: bool) -> Result<Created, BackupError> {
+    let failures = Failures::of(root);
+    failures.check_header();
     let repository = Repository::open(root, passphrase, Access::Write)?;
     let max_open_files = Descriptors::claim().map_or(0, |descriptors| descriptors.allowed);
     let created = PendingBackup::start(&repository, data_dir, reread, max_open_files)?.finish()?;
     repository.set_suspect(false);
-    Damage::Repository.set(data_dir, false);
+    failures.subscribe(data_dir);
+    failures.review(&repository);
     if created.manifest.confirmed
         && let Err(problem) = age::record(data_dir, root, created.manifest.created_at_ms)
     {
@@ -98,10 +101,10 @@ impl<'a> PendingBackup<'a> {
         max_open_files: u64,
     ) -> Result<Self, BackupError> {
         let source = Source::acquire(data_dir)?;
-        let manifest = initial_manifest(&source, repository.next_id()?, data_dir)?;
+        let manifest = initial_manifest(&source, repository.next_id()?)?;
         let previous = repository.manifest_or_newest(None).ok().filter(|previous| !manifest.continues(previous));
         let other_cluster = previous.map(|previous| previous.cluster_id).filter(|id| *id != manifest.cluster_id);
-        let is_suspect = repository.is_suspect() || Damage::Repository.is_noted(data_dir);
+        let is_suspect = repository.is_suspect() || failures::any(data_dir);
         let known = if reread { BTreeMap::new() } else { known_files(repository, &source)? };
         let files = list_state_files(&source.directory)?;
         let progress = Progress::new("backing up", files.iter().map(|file| file.bytes).sum());
@@ -165,7 +168,7 @@ impl<'a> PendingBackup<'a> {
 }
 
 /// Builds the manifest for a backup of `source`, with an empty file list.
-fn initial_manifest(source: &Source, id: String, data_dir: &Path) -> Result<Manifest, BackupError> {
+fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError> {
     let (state, cluster) = open_state(source)?;
     let meta = state.meta()?;
     let tables = state.newest();
@@ -181,7 +184,7 @@ fn initial_manifest(source: &Source, id: String, data_dir: &Path) -> Result<Mani
         version: env!("CARGO_PKG_VERSION").into(),
         cluster_id: source.identity.cluster_id.clone(),
         predecessors,
-        data_dir: std::path::absolute(data_dir).ok().map(|path| path.display().to_string()),
+
         epoch: source.identity.epoch,
         node: source.identity.node,
         incarnation: source.identity.incarnation.clone(),

@@ -380,3 +380,34 @@ fn next_backup_replaces_damaged_files() {
     node.back_up();
     assert!(!is_reported() && is_intact(), "the earlier backup is repaired too");
 }
+
+/// Verifies all backups, and returns true if the node then reports damage.
+fn reports_damage(node: &Fixture, passphrase: &[u8]) -> bool {
+    let _either = verify(&node.repository(), passphrase, Selection::All, node.temp.path());
+    crate::backup::failures::any(&node.node())
+}
+
+#[test]
+fn damaged_manifest_is_reported_until_deleted() {
+    let node = Fixture::new(1);
+    let first = node.back_up().manifest.id;
+    fs::write(node.repository().join("backups").join(first), "damaged").unwrap();
+    assert!(reports_damage(&node, PASSPHRASE));
+    node.back_up();
+    assert!(crate::backup::failures::any(&node.node()), "a new backup doesn't repair it");
+    crate::backup::prune::prune(&node.repository(), PASSPHRASE, 1, None).unwrap();
+    assert!(!crate::backup::failures::any(&node.node()));
+}
+
+#[test]
+fn damaged_header_is_reported_until_restored() {
+    let node = Fixture::new(1);
+    node.back_up();
+    assert!(!reports_damage(&node, b"a mistyped passphrase"));
+    let path = node.repository().join("repository.json");
+    let header = fs::read_to_string(&path).unwrap();
+    fs::write(&path, header.replace(r#"_id": "0"#, r#"_id": "1"#)).unwrap();
+    assert!(reports_damage(&node, PASSPHRASE));
+    fs::write(&path, header).unwrap();
+    assert!(!reports_damage(&node, PASSPHRASE));
+}

@@ -24,9 +24,6 @@ pub(super) struct Manifest {
     /// from before release 0.4.0.
     #[serde(default)]
     pub(super) predecessors: BTreeMap<String, i64>,
-    /// The node's data directory, where a verification leaves its result.
-    #[serde(default)]
-    pub(super) data_dir: Option<String>,
     pub(super) epoch: u64,
     pub(super) node: u64,
     /// Identifies the disk of the node that was backed up.
@@ -144,7 +141,6 @@ pub(super) mod tests {
             version: "0.1.0".into(),
             cluster_id: "C".into(),
             predecessors: BTreeMap::new(),
-            data_dir: None,
             epoch: 1,
             node: 2,
             incarnation: "I".into(),

@@ -10,6 +10,7 @@
 //! <repository>/objects/ab/abcd…     a file's content, sealed, under a name that says nothing about it
 //! <repository>/backups/<id>         a manifest, sealed: which files, of which cluster, at which entry
 //! <repository>/damaged              a read has found a damaged object, so the next backup checks what it reuses
+//! <repository>/nodes                the data directories that hear of a failed verification (`failures.rs`)
 //! <repository>/partial/             what is being written
 //! ```
 //!
@@ -39,6 +40,7 @@ mod control;
 mod create;
 mod encrypt;
 mod error;
+mod failures;
 pub(crate) mod first;
 mod keys;
 mod lineage;

@@ -55,6 +55,7 @@ pub(super) fn prune(
     }
     let needed: Vec<_> = kept.iter().flat_map(|manifest| &manifest.files).map(BackedUpFile::digest).collect();
     let (files, bytes) = repository.delete_all_but(needed.iter())?;
+    repository.failures().review(&repository);
     let oldest_ms = kept.iter().map(|manifest| manifest.created_at_ms).min();
     Ok(Pruned { backups: old, kept: kept.len(), files, bytes, oldest_ms, clusters: lineages.len() })
 }

@@ -10,12 +10,13 @@ use serde::{Deserialize, Serialize};
 use super::BackupError;
 use super::encrypt::{self, ContentInfo, EncryptError};
 use super::error::io_error;
+use super::failures::Failures;
 use super::keys::{Keys, WrappedKey};
 use super::manifest::Manifest;
 use crate::store::{SET_ASIDE, disk_space, sync_dir};
 
 const FORMAT: u32 = 1;
-const HEADER_FILE: &str = "repository.json";
+pub(super) const HEADER_FILE: &str = "repository.json";
 const LOCK: &str = "lock";
 const OBJECTS: &str = "objects";
 const BACKUPS: &str = "backups";
@@ -137,6 +138,11 @@ impl Repository {
             repository.delete_partial_files()?;
         }
         Ok(repository)
+    }
+
+    /// Returns the notes of failed verifications.
+    pub(super) fn failures(&self) -> Failures {
+        Failures::of(&self.root)
     }
 
     /// Fails if storing `bytes` more would leave too little free disk space.

@@ -7,7 +7,7 @@ use lectern_lms::{ALL_TABLES, Order, Store, lookup};
 use tempfile::TempDir;
 
 use super::BackupError;
-use super::age::{self, Damage};
+use super::failures::{Failure, Failures};
 use super::error::io_error;
 use super::manifest::Manifest;
 use super::progress::Progress;
@@ -50,6 +50,8 @@ pub(super) fn verify(
     selection: Selection<'_>,
     scratch: &Path,
 ) -> Result<Vec<VerifyResult>, BackupError> {
+    let failures = Failures::of(root);
+    failures.check_header();
     let repository = Repository::open(root, passphrase, Access::Read)?;
     let mut ids = repository.backups()?;
     if let Selection::One(id) = selection {
@@ -70,7 +72,7 @@ pub(super) fn verify(
     let check = |id: String| {
         let outcome = repository
             .manifest(&id)
-            .inspect_err(|_| note_unreadable(&repository, &id))
+            .inspect_err(|_| failures.set(Failure::Files(&id), true))
             .and_then(|manifest| verify_one(&repository, manifest, scratch.path()));
         VerifyResult { id, outcome }
     };
@@ -81,29 +83,10 @@ fn verify_one(repository: &Repository, manifest: Manifest, scratch: &Path) -> Re
     let temp = TempDir::new_in(scratch).map_err(io_error("write to", scratch))?;
     extract(repository, &manifest, temp.path(), "verifying")?;
     let rows = open_extracted(&manifest, temp.path()).and_then(|state| read_all(&state));
-    note(&manifest, Damage::Repository, false);
-    note(&manifest, Damage::Content, rows.is_err());
+    let failures = repository.failures();
+    failures.set(Failure::Files(&manifest.id), false);
+    failures.set(Failure::Content(&manifest.id), rows.is_err());
     Ok(Verified { rows: rows?, manifest })
-}
-
-/// Leaves a result where the node reports it, if the node is on this machine and this is its last backup.
-fn note(manifest: &Manifest, damage: Damage, is_damaged: bool) {
-    if let Some(data_dir) = manifest.data_dir.as_deref().map(Path::new)
-        && age::last(data_dir).is_some_and(|last| last.at_ms == manifest.created_at_ms)
-    {
-        damage.set(data_dir, is_damaged);
-    }
-}
-
-/// Reports that the manifest `id` can't be read, if it is the newest. The backup before it names the node.
-fn note_unreadable(repository: &Repository, id: &str) {
-    if let [.., before, newest] = &repository.backups().unwrap_or_default()[..]
-        && newest == id
-        && let Ok(Manifest { data_dir: Some(data_dir), created_at_ms, .. }) = repository.manifest(before)
-        && age::last(Path::new(&data_dir)).is_some_and(|last| last.at_ms > created_at_ms)
-    {
-        Damage::Repository.set(Path::new(&data_dir), true);
-    }
 }
 
 /// Decrypts a backup's files into an existing, empty directory. Checks and syncs each file.
@@ -121,7 +104,7 @@ pub(super) fn extract(
         // The error may also come from writing the copy.
         if read.is_err() && !repository.is_intact(&listed.digest()) {
             repository.set_suspect(true);
-            note(manifest, Damage::Repository, true);
+            repository.failures().set(Failure::Files(&manifest.id), true);
         }
         read?;
         file.sync_all().map_err(io_error("sync", &path))?;
