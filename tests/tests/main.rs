@@ -8,6 +8,7 @@ mod checks;
 mod classroom;
 mod clocks;
 mod command_line;
+mod container;
 mod course_folder;
 mod course_life;
 mod crowds;
