@@ -136,7 +136,9 @@ async fn connect(address: &ClusterAddress, session: &Session) -> Result<()> {
         "receipt_keys": receipt_keys,
     });
     session.show(value, || {
-        let server = address.endpoint();
+        // Of several nodes, the first may be down.
+        let answered = status.self_.as_ref().filter(|_| !address.others.is_empty());
+        let server = answered.map_or_else(|| address.endpoint(), |node| node.client_address.clone());
         format!(
             "Connected to {server} (cluster {}), and saved as `{profile}`.\n\
              Sign in with `sign-in USERNAME` or `sign-in --browser`. If you have a one-time code: `activate USERNAME`.",
