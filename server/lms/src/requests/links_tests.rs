@@ -708,3 +708,12 @@ fn invited_student_needs_more_than_address_or_family_name() {
         campus.assert_refused(named(name, person("alma", "")));
     }
 }
+
+#[test]
+fn name_alone_opens_no_local_account_in_use() {
+    let mut campus = Campus::new();
+    campus.create("guest", "");
+    campus.issue_code("root", "guest").unwrap();
+    campus.use_code("guest", "holder").unwrap();
+    campus.assert_refused(person("guest", ""));
+}

@@ -72,12 +72,13 @@ fn facts_suffice(record: &UserRecord, user: &User, is_staff: bool, claims: &Sign
     let name = likeness::of_names(user, &person);
     let email = likeness::of_emails(user, &person);
     let is_from_roster = !record.made_by_course_id.is_empty();
+    let is_same_person = name == Same && (email == Same || (email == Unknown && is_from_roster));
     if is_staff {
-        return name == Same && (email == Same || (email == Unknown && is_from_roster));
+        return is_same_person;
     }
     // An address is usually reused together with the username, so it can't outweigh another name.
     if record.ever_activated {
-        return (name == Same && email != Different) || (name == Unknown && email == Same);
+        return is_same_person || (name == Unknown && email == Same);
     }
     match name {
         Same => true,
