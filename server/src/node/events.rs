@@ -1,10 +1,13 @@
 //! Delivers change events to watchers. Holds a ring buffer of recent events and this node's applied index.
 
-use std::collections::VecDeque;
+use std::collections::{HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use lectern_lms::Event;
+use lectern_lms::watch::Topic;
 use tokio::sync::watch;
+
+use super::wakers::{Waker, Wakers};
 
 /// A ring buffer of recent events. A subscriber that needs an event that is no longer buffered gets `Feed::Resync` and
 /// must reload its data.
@@ -12,6 +15,7 @@ pub(crate) struct Events {
     ring: Mutex<Ring>,
     applied: watch::Sender<u64>,
     capacity: usize,
+    wakers: Wakers,
 }
 
 struct Ring {
@@ -20,6 +24,8 @@ struct Ring {
     first_number: u64,
     /// The ring holds all events from log entries after this index.
     complete_after_index: u64,
+    /// The number of events since all watchers were woken.
+    since_all_woke: usize,
 }
 
 /// A message to a subscriber.
@@ -34,14 +40,21 @@ pub enum Feed {
 impl Events {
     /// Creates an empty ring for a state that has applied the log up to `applied`.
     pub(crate) fn new(applied: u64, capacity: usize) -> Self {
-        let ring = Ring { events: VecDeque::new(), first_number: 0, complete_after_index: applied };
-        Self { ring: Mutex::new(ring), applied: watch::Sender::new(applied), capacity }
+        let ring = Ring { events: VecDeque::new(), first_number: 0, complete_after_index: applied, since_all_woke: 0 };
+        Self { ring: Mutex::new(ring), applied: watch::Sender::new(applied), capacity, wakers: Wakers::default() }
     }
 
     /// Publishes the events of newly applied entries, and advances the applied index to `applied`.
     pub(crate) fn publish(&self, events: Vec<Event>, applied: u64) {
+        let mut topics: HashSet<Topic> = events.iter().flat_map(Topic::of_event).collect();
         {
             let mut ring = self.lock();
+            // A watcher must also pass other people's events before they leave the ring, or it would have to resync.
+            ring.since_all_woke += events.len();
+            if ring.since_all_woke > self.capacity / 4 {
+                ring.since_all_woke = 0;
+                topics.insert(Topic::Everybody);
+            }
             ring.events.extend(events.into_iter().map(Arc::new));
             while ring.events.len() > self.capacity
                 && let Some(dropped) = ring.events.pop_front()
@@ -51,6 +64,7 @@ impl Events {
             }
         }
         self.applied.send_replace(applied);
+        self.wakers.wake(&topics);
     }
 
     /// Makes all subscribers resync. Called after the state has been replaced with a newer state at index `applied`.
@@ -64,6 +78,7 @@ impl Events {
             ring.complete_after_index = applied;
         }
         self.applied.send_replace(applied);
+        self.wakers.wake(&[Topic::Everybody].into());
     }
 
     /// Subscribes to this node's applied index.
@@ -99,8 +114,6 @@ impl Subscription {
     /// Waits for the next event, or returns `None` if the node has shut down. Delivers nothing until this node has
     /// applied the subscription's start index. Cancel safe.
     pub async fn next(&mut self) -> Option<Feed> {
-        let after_index = self.after_index;
-        self.applied.wait_for(|applied| *applied >= after_index).await.ok()?;
         loop {
             self.applied.mark_unchanged();
             if let Some(feed) = self.try_next() {
@@ -110,8 +123,17 @@ impl Subscription {
         }
     }
 
-    fn try_next(&mut self) -> Option<Feed> {
+    /// Returns a waker that tells when [`Subscription::try_next`] has an event for one of `topics`.
+    pub(crate) fn waker(&self, topics: Vec<Topic>) -> Waker {
+        self.events.wakers.register(topics)
+    }
+
+    /// Returns the next event if it is already there.
+    pub(crate) fn try_next(&mut self) -> Option<Feed> {
         let applied = *self.applied.borrow();
+        if applied < self.after_index {
+            return None;
+        }
         let ring = self.events.lock();
         // Events enter the ring before `applied` is updated, so the newest event may be ahead of `applied`. A resync
         // skips all events in the ring, so the resync's index must be at least the newest event's index.

@@ -53,6 +53,7 @@ mod snapshots;
 mod start;
 mod state_handle;
 mod stats;
+mod wakers;
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
@@ -88,6 +89,7 @@ pub(crate) use start::open_state;
 pub use start::{Running, StartError, start};
 use state_handle::StateHandle;
 pub(crate) use stats::TransferGuard;
+pub(crate) use wakers::Waker;
 
 /// The format version of the `ClusterEntry` messages that this program proposes.
 const CLUSTER_ENTRY_VERSION: u32 = 1;

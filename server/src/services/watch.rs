@@ -1,5 +1,5 @@
 //! The gRPC service that streams change events. An event only names the changed object, without its content. Events are
-//! filtered by permission when they are sent.
+//! routed by topic (`node/wakers.rs`), and filtered by permission when they are sent.
 //!
 //! A slow watcher only delays its own task. If it falls behind the node's ring buffer, it gets a `RESYNC` event and
 //! must reload its data. The token is checked for every batch and heartbeat, so revoking the token ends the stream.
@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use lectern_lms::actor::CourseAccess;
+use lectern_lms::watch::Topic;
 use lectern_lms::{Event, View, watch};
 use lectern_proto::v1::{EventKind, WatchEvent, WatchRequest};
 use lectern_rpc::v1::watch_service_server::WatchService;
@@ -23,7 +24,7 @@ use super::Api;
 use super::metadata::Caller;
 use super::stream::{self, ResponseStream, StreamError, StreamSender};
 use crate::limits::network;
-use crate::node::{Feed, Subscription};
+use crate::node::{Feed, Subscription, Waker};
 
 /// The interval between heartbeats.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
@@ -51,8 +52,10 @@ impl WatchService for Api {
         // The query above was a linearizable read, so this node has caught up with the cluster.
         let applied = self.node.status().self_.map_or(0, |node| node.applied_index);
         let (last_index, first) = start_position(&request, self.node.epoch(), applied);
-        let watcher = Watcher { api: self.clone(), token_id: caller.token_id, courses: Arc::new(courses), last_index };
         let subscription = self.node.subscribe(last_index);
+        let waker = subscription.waker(Vec::new());
+        let watcher =
+            Watcher { api: self.clone(), token_id: caller.token_id, courses: Arc::new(courses), last_index, waker };
         Ok(stream::spawn(self.stopping(), (address_slot, permit, account_slot), async move |out| {
             watcher.run(first, subscription, &out).await
         }))
@@ -83,6 +86,7 @@ struct Watcher {
     courses: Arc<BTreeSet<String>>,
     /// All events up to this log index have been processed.
     last_index: u64,
+    waker: Waker,
 }
 
 impl Watcher {
@@ -96,44 +100,55 @@ impl Watcher {
         let mut heartbeat = tokio::time::interval(HEARTBEAT_INTERVAL);
         heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
         heartbeat.reset();
+        self.refresh_topics().await?;
         loop {
+            while self.send_batch(&mut events, out).await? {}
             tokio::select! {
-                feed = events.next() => match feed {
-                    Some(feed) => self.send_batch(feed, &mut events, out).await?,
-                    None => return Ok(()),
-                },
+                () = self.waker.woken() => {}
                 _ = heartbeat.tick() => {
                     self.api.majority.confirm(self.api.read_unauthenticated(|_, _| Ok(()))).await?;
-                    self.filter_visible(Vec::new()).await?;
+                    self.refresh_topics().await?;
+                    while self.send_batch(&mut events, out).await? {}
                     out.send(self.control_event(EventKind::Heartbeat)).await?;
                 }
             }
         }
     }
 
-    /// Sends `first` and any other events that are already queued, as one batch.
+    /// Reads which topics the token's owner belongs to. Fails if the token is no longer valid.
+    async fn refresh_topics(&mut self) -> Result<(), StreamError> {
+        let topics = self.api.query_local(&self.token_id, |view| {
+            Ok(Topic::of_user(view.store, view.actor.user_id(), view.actor.rights().admin)?)
+        });
+        let topics = topics.await?;
+        self.waker.set_topics(topics);
+        Ok(())
+    }
+
+    fn may_concern(&self, event: &Event) -> bool {
+        self.waker.topics().iter().any(|topic| topic.covers(event))
+    }
+
+    /// Sends one batch of the queued events. Returns true if more may be queued that no waking announces.
     async fn send_batch(
         &mut self,
-        first: Feed,
         events: &mut Subscription,
         out: &StreamSender<WatchEvent>,
-    ) -> Result<(), StreamError> {
+    ) -> Result<bool, StreamError> {
         let mut batch = Vec::new();
-        let mut next = Some(first);
         let mut resync = None;
-        while let Some(feed) = next {
-            match feed {
-                Feed::Event(event) => batch.push(event),
-                Feed::Resync(index) => resync = Some(index),
+        while batch.len() < BATCH_SIZE && resync.is_none() {
+            match events.try_next() {
+                Some(Feed::Event(event)) => batch.push(event),
+                Some(Feed::Resync(index)) => resync = Some(index),
+                None => break,
             }
-            if batch.len() == BATCH_SIZE || resync.is_some() {
-                break;
-            }
-            next = tokio::select! {
-                biased;
-                feed = events.next() => feed,
-                () = std::future::ready(()) => None,
-            };
+        }
+        let mut about_people =
+            batch.iter().filter(|event| matches!(event.kind, EventKind::Enrollment | EventKind::Account));
+        let has_new_topics = resync.is_some() || about_people.any(|event| self.may_concern(event));
+        if has_new_topics {
+            self.refresh_topics().await?;
         }
         let is_full = batch.len() == BATCH_SIZE;
         if let Some(last) = batch.last() {
@@ -141,6 +156,7 @@ impl Watcher {
             // full batch, don't count the last entry as delivered.
             self.last_index = if is_full { last.index.saturating_sub(1).max(self.last_index) } else { last.index };
         }
+        batch.retain(|event| self.may_concern(event));
         for event in self.filter_visible(batch).await? {
             out.send(event).await?;
         }
@@ -148,11 +164,14 @@ impl Watcher {
             self.last_index = index;
             out.send(self.control_event(EventKind::Resync)).await?;
         }
-        Ok(())
+        Ok(is_full || has_new_topics)
     }
 
     /// Returns the events that the token's owner may currently see. Fails if the token is no longer valid.
     async fn filter_visible(&self, batch: Vec<Arc<Event>>) -> Result<Vec<WatchEvent>, StreamError> {
+        if batch.is_empty() {
+            return Ok(Vec::new());
+        }
         let courses = Arc::clone(&self.courses);
         let filtered = self.api.query_local(&self.token_id, move |view| {
             let mut visible = Vec::new();

@@ -7,6 +7,69 @@ use crate::access::{cases, enrollment, sections};
 use crate::store::keys::{key1, key2};
 use crate::store::{Store, StoreError, StoreExt, tables};
 
+/// A group of watchers. Topics rule out most events without reading the state, and [`may_see`] decides on the others.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Topic {
+    /// All watchers.
+    Everybody,
+    /// The administrators.
+    Admins,
+    /// The user with this id.
+    User(String),
+    /// Everybody who has an enrolment in the course with this id.
+    Course(String),
+    /// The staff of the course with this id.
+    Staff(String),
+}
+
+impl Topic {
+    /// Returns the topics that a user belongs to.
+    pub fn of_user(store: &dyn Store, user_id: &str, admin: bool) -> Result<Vec<Self>, StoreError> {
+        if admin {
+            return Ok(vec![Self::Everybody, Self::Admins]);
+        }
+        let mut topics = vec![Self::Everybody, Self::User(user_id.into())];
+        for course_id in enrollment::courses_of(store, user_id, usize::MAX)? {
+            let enrollment = store.record(tables::Enrollments, &key2(&course_id, user_id))?.unwrap_or_default();
+            if matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor) {
+                topics.push(Self::Staff(course_id.clone()));
+            }
+            topics.push(Self::Course(course_id));
+        }
+        Ok(topics)
+    }
+
+    /// Returns topics that together include everybody who may see the event.
+    pub fn of_event(event: &Event) -> Vec<Self> {
+        let course_id = event.course_id.clone();
+        match &event.audience {
+            // A roster's event doesn't name the people who have just joined.
+            Audience::Course if event.kind == EventKind::Enrollment => vec![Self::Everybody],
+            Audience::Course => vec![Self::Admins, Self::Course(course_id)],
+            Audience::Staff | Audience::StaffOf(_) => vec![Self::Admins, Self::Staff(course_id)],
+            Audience::UserAndStaff(user) | Audience::Case { author: user, .. } => {
+                vec![Self::Admins, Self::Staff(course_id), Self::User(user.clone())]
+            }
+            Audience::User(user) => vec![Self::Admins, Self::User(user.clone())],
+            Audience::Admins => vec![Self::Admins],
+        }
+    }
+
+    /// Returns false if belonging to this topic is no reason to see the event.
+    pub fn covers(&self, event: &Event) -> bool {
+        match (self, &event.audience) {
+            (Self::Admins, _) => true,
+            (Self::Everybody, Audience::Course) => event.kind == EventKind::Enrollment,
+            (
+                Self::User(id),
+                Audience::User(user) | Audience::UserAndStaff(user) | Audience::Case { author: user, .. },
+            ) => id == user,
+            (Self::Course(id), Audience::Course) | (Self::Staff(id), _) => *id == event.course_id,
+            _ => false,
+        }
+    }
+}
+
 /// Returns true if the user may receive `event`. `admin` must say whether the user is currently an administrator.
 ///
 /// A course's events only go to users who can open the course. Only staff can open an unpublished course, and only
@@ -89,7 +152,11 @@ mod tests {
     fn recipients(class: &Class, event: &Event) -> Vec<&'static str> {
         let sees = |username: &str| {
             let id = class.world.query(username, |view| Ok(view.actor.user_id().to_owned())).unwrap();
-            may_see(&class.world.store, &id, username == "root", event).unwrap()
+            let sees = may_see(&class.world.store, &id, username == "root", event).unwrap();
+            let topics = Topic::of_user(&class.world.store, &id, username == "root").unwrap();
+            let is_routed = Topic::of_event(event).iter().any(|topic| topics.contains(topic) && topic.covers(event));
+            assert!(is_routed || !sees, "no topic brings {event:?} to {username}");
+            sees
         };
         ["ada", "bob", "tom", "ines", "eve", "root"].into_iter().filter(|username| sees(username)).collect()
     }
