@@ -130,9 +130,6 @@ fn only_node_continues_with_a_damaged_upload() {
     class.cluster.terminate(1);
     class.cluster.start_all();
     class.cluster.await_doctor(&finding);
-    // Applying this upload asks whether the damaged chunk exists.
-    let essay = class.cluster.path("essay");
-    class.another_student("grace").run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
 
     class.cluster.terminate(1);
     flip_bit(&path);
@@ -140,6 +137,19 @@ fn only_node_continues_with_a_damaged_upload() {
     wait::until("the repair to be noticed", TIMEOUT, || {
         (class.cluster.status()["nodes"][0]["notice"] == "").then_some(())
     });
+}
+
+#[test]
+fn new_upload_replaces_its_damaged_copy() {
+    let mut class = scrubbing_class();
+    flip_bit(&largest_file(&class.cluster.data_dir(1).join("state"), ".blob"));
+    class.cluster.await_doctor("is damaged");
+    let essay = class.cluster.path("essay");
+    class.another_student("grace").run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
+    class.cluster.terminate(1);
+    class.cluster.start_all();
+    let fetched = class.cluster.path("fetched");
+    class.instructor.run(&["submission", "fetch", "cs101/hw1", "--dir", fetched.to_str().expect("UTF-8")]).ok();
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -20,6 +20,8 @@ use crate::{Client, ClientError};
 const IN_FLIGHT: usize = 8;
 /// The number of chunks to send concurrently over a slow connection.
 const SLOW_LINK_IN_FLIGHT: usize = 2;
+/// The most chunks in one call. This bounds the time for which one command holds up the others.
+const PACKED_CHUNKS: usize = 128;
 /// The timeout per chunk on a slow connection. A node's own timeout is at most 1.5 times this value.
 pub(crate) const SLOW_LINK_TIMEOUT: Duration = Duration::from_mins(1);
 
@@ -71,8 +73,7 @@ pub async fn upload(
         let before = totals.bytes_done;
         let (caller, concurrency) =
             slow_client.as_ref().map_or((client, IN_FLIGHT), |slow_client| (slow_client, SLOW_LINK_IN_FLIGHT));
-        let error = match put_all(caller, concurrency, &upload.upload_id, missing, sources, &mut totals, progress).await
-        {
+        let error = match put_all(caller, concurrency, &upload, missing, sources, &mut totals, progress).await {
             // The session is fetched again below, to confirm that all chunks arrived.
             Ok(()) => None,
             Err(error) if error.is_transient() || error.is_refused_for("INTERNAL") => Some(error),
@@ -146,7 +147,7 @@ fn missing_chunks(upload: &v1::Upload) -> VecDeque<MissingChunk> {
 async fn put_all(
     client: &Client,
     concurrency: usize,
-    upload_id: &str,
+    upload: &v1::Upload,
     mut missing: VecDeque<MissingChunk>,
     sources: &[LocalFile],
     totals: &mut Progress,
@@ -155,11 +156,10 @@ async fn put_all(
     // On an error, dropping the set aborts the remaining transfers.
     let mut in_flight = JoinSet::new();
     loop {
-        while in_flight.len() < concurrency
-            && let Some(chunk) = missing.pop_front()
-        {
-            let source = sources.get(chunk.file as usize).ok_or_else(|| malformed("the session's files"))?.clone();
-            in_flight.spawn(put(client.clone(), upload_id.to_owned(), chunk, source));
+        while in_flight.len() < concurrency && !missing.is_empty() {
+            let count = if upload.accepts_more { packable(&missing) } else { 1 };
+            let chunks = missing.drain(..count).map(|chunk| (chunk, sources[chunk.file as usize].path.clone()));
+            in_flight.spawn(put(client.clone(), upload.upload_id.clone(), chunks.collect()));
         }
         let Some(done) = in_flight.join_next().await else { return Ok(()) };
         let bytes = done.unwrap_or_else(|error| Err(ClientError::unreachable(error.to_string())))?;
@@ -168,10 +168,28 @@ async fn put_all(
     }
 }
 
-async fn put(client: Client, upload_id: String, chunk: MissingChunk, source: LocalFile) -> Result<u64, ClientError> {
-    let path = source.path.clone();
-    let read = tokio::task::spawn_blocking(move || read_chunk(&source.path, chunk));
-    let data = match read.await.unwrap_or_else(|error| Err(io::Error::other(error))) {
+/// Returns how many of the first chunks fit into one call.
+fn packable(missing: &VecDeque<MissingChunk>) -> usize {
+    let sums = missing.iter().take(PACKED_CHUNKS).scan(0, |sum, chunk| {
+        *sum += chunk.bytes;
+        Some(*sum)
+    });
+    sums.take_while(|sum| *sum <= CHUNK_BYTES as u64).count()
+}
+
+/// Sends one or more chunks in one call, and returns their size.
+async fn put(client: Client, upload_id: String, chunks: Vec<(MissingChunk, PathBuf)>) -> Result<u64, ClientError> {
+    let bytes = chunks.iter().map(|(chunk, _)| chunk.bytes).sum();
+    let read_all = move || chunks.into_iter().map(|(chunk, path)| pack(path, chunk)).collect::<Result<Vec<_>, _>>();
+    let read = tokio::task::spawn_blocking(read_all).await;
+    let mut more = read.map_err(|error| ClientError::unreachable(error.to_string()))??;
+    let v1::PackedChunk { file_index, chunk_index, data, digest } = more.remove(0);
+    client.call(v1::PutChunkRequest { upload_id, file_index, chunk_index, data, digest, more }).await?;
+    Ok(bytes)
+}
+
+fn pack(path: PathBuf, chunk: MissingChunk) -> Result<v1::PackedChunk, ClientError> {
+    let data = match read_chunk(&path, chunk) {
         Ok(data) => data,
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
             let message = format!("{} became shorter during the upload", path.display());
@@ -180,9 +198,7 @@ async fn put(client: Client, upload_id: String, chunk: MissingChunk, source: Loc
         Err(error) => return Err(ClientError::io(path, error)),
     };
     let digest = blake3::hash(&data).as_bytes().to_vec();
-    let request = v1::PutChunkRequest { upload_id, file_index: chunk.file, chunk_index: chunk.chunk, data, digest };
-    client.call(request).await?;
-    Ok(chunk.bytes)
+    Ok(v1::PackedChunk { file_index: chunk.file, chunk_index: chunk.chunk, data, digest })
 }
 
 fn read_chunk(path: &Path, chunk: MissingChunk) -> io::Result<Bytes> {

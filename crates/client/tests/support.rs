@@ -92,7 +92,7 @@ impl World {
             let missing = (0..chunk_count).filter(|chunk| !self.chunks.contains_key(&(index, *chunk))).collect();
             v1::UploadFile { declaration: Some(declaration.clone()), chunk_count, missing }
         });
-        v1::Upload { upload_id: "U1".into(), expires_at_ms: 0, files: files.collect() }
+        v1::Upload { upload_id: "U1".into(), expires_at_ms: 0, files: files.collect(), accepts_more: false }
     }
 }
 
@@ -206,6 +206,7 @@ impl Handler for v1::PutChunkRequest {
             return Err(status(Code::InvalidArgument, "DIGEST_MISMATCH"));
         }
         world.chunks.insert((self.file_index, self.chunk_index), self.data.to_vec());
+        world.chunks.extend(self.more.iter().map(|it| ((it.file_index, it.chunk_index), it.data.to_vec())));
         Ok(v1::PutChunkResponse::default())
     }
 }

@@ -91,6 +91,20 @@ async fn only_missing_chunks_are_sent() {
     assert!(stored(&cluster, 0) == big);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn small_files_share_calls_if_the_cluster_accepts_that() {
+    for (accepts_more, calls) in [(true, 2), (false, 30)] {
+        let cluster = Cluster::start(1);
+        let fixture = Fixture::new();
+        let files: Vec<_> = (0..30).map(|number| fixture.file(&format!("{number}"), &bytes(10_000))).collect();
+        let client = cluster.client(&[0]);
+        let session = v1::Upload { accepts_more, ..pledge(&client, &files).await };
+        upload(&client, session, &files, &|_| {}).await.unwrap();
+        assert_eq!(cluster.received::<v1::PutChunkRequest>().len(), calls);
+        assert!(stored(&cluster, 29) == bytes(10_000));
+    }
+}
+
 /// Sending one chunk takes longer than the client's call deadline.
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_succeeds_over_slow_link() {

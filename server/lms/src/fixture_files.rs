@@ -26,7 +26,14 @@ pub(crate) fn declare(name: &str, data: &[u8]) -> FileDeclaration {
 pub(crate) fn chunk(upload_id: &str, file_index: u32, chunk_index: u32, data: &[u8]) -> v1::PutChunkRequest {
     let data = data.chunks(CHUNK_BYTES).nth(chunk_index as usize).unwrap_or_default().to_vec();
     let digest = blake3::hash(&data).as_bytes().to_vec();
-    v1::PutChunkRequest { upload_id: upload_id.into(), file_index, chunk_index, data: data.into(), digest }
+    v1::PutChunkRequest {
+        upload_id: upload_id.into(),
+        file_index,
+        chunk_index,
+        data: data.into(),
+        digest,
+        more: Vec::new(),
+    }
 }
 
 impl Class {

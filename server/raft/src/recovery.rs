@@ -88,8 +88,12 @@ impl RecoveryPreview {
     /// Says how to choose among the survivors. After a rollback, the highest term may belong to the wrong history.
     fn advice(&self) -> String {
         let describe = |(node, conflict): (&NodeId, &Conflict)| match conflict {
-            _ if *node == self.identity.node => "THIS NODE was restored from an old copy, and lacks acknowledged changes.".into(),
-            Conflict::RolledBack => format!("Node {node} was restored from an old copy, and lacks acknowledged changes."),
+            _ if *node == self.identity.node => {
+                "THIS NODE was restored from an old copy, and lacks acknowledged changes.".into()
+            }
+            Conflict::RolledBack => {
+                format!("Node {node} was restored from an old copy, and lacks acknowledged changes.")
+            }
             Conflict::Forked => format!("Node {node} holds other acknowledged changes than this one."),
         };
         let rule = if self.conflicts.is_empty() {

@@ -15,8 +15,8 @@ use jiff::Timestamp;
 use lectern_lms::{StoreExt as _, Table, lookup};
 use lectern_proto::internal::v1::ClusterRecord;
 
-use super::failures::{self, Failures};
 use super::error::io_error;
+use super::failures::{self, Failures};
 use super::manifest::{self, BackedUpFile, Manifest};
 use super::progress::Progress;
 use super::repository::{Access, Repository};

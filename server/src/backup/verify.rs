@@ -7,8 +7,8 @@ use lectern_lms::{ALL_TABLES, Order, Store, lookup};
 use tempfile::TempDir;
 
 use super::BackupError;
-use super::failures::{Failure, Failures};
 use super::error::io_error;
+use super::failures::{Failure, Failures};
 use super::manifest::Manifest;
 use super::progress::Progress;
 use super::repository::{Access, Repository, private_file_options, require_free_space};

@@ -126,11 +126,22 @@ fn first_chunk(size: u64, offset: u64) -> Result<usize, Status> {
 
 /// Checks an uploaded chunk's size and digest, so that a damaged chunk never enters the log.
 fn check_chunk(request: &v1::PutChunkRequest) -> Result<(), Status> {
-    if request.data.is_empty() || request.data.len() > CHUNK_BYTES {
-        return Err(errors::refused(Reason::InvalidArgument, "a chunk has 1 to 262144 bytes"));
+    if request.more.len() >= lectern_lms::limits::FILES_PER_UPLOAD {
+        return Err(errors::refused(Reason::InvalidArgument, "a call has more chunks than an upload has files"));
     }
-    if blake3::hash(&request.data).as_bytes() != request.digest.as_slice() {
-        return Err(errors::refused(Reason::DigestMismatch, "a chunk arrived damaged; send it again"));
+    let more = request.more.iter().map(|chunk| (&chunk.data, &chunk.digest));
+    let mut bytes = 0;
+    for (data, digest) in std::iter::once((&request.data, &request.digest)).chain(more) {
+        bytes += data.len();
+        if data.is_empty() || bytes > CHUNK_BYTES {
+            return Err(errors::refused(
+                Reason::InvalidArgument,
+                "a chunk has 1 to 262144 bytes, and so has a whole call",
+            ));
+        }
+        if blake3::hash(data).as_bytes() != digest.as_slice() {
+            return Err(errors::refused(Reason::DigestMismatch, "a chunk arrived damaged; send it again"));
+        }
     }
     Ok(())
 }
@@ -160,6 +171,8 @@ mod tests {
         let good = v1::PutChunkRequest { data: data.into(), digest, ..v1::PutChunkRequest::default() };
         assert!(check_chunk(&good).is_ok());
         assert!(check_chunk(&v1::PutChunkRequest { digest: vec![0; 32], ..good.clone() }).is_err());
+        let more = vec![v1::PackedChunk { data: good.data.slice(..1), ..v1::PackedChunk::default() }];
+        assert!(check_chunk(&v1::PutChunkRequest { more, ..good.clone() }).is_err());
         assert!(check_chunk(&v1::PutChunkRequest { data: vec![].into(), ..good.clone() }).is_err());
         assert!(check_chunk(&v1::PutChunkRequest { data: vec![0; CHUNK_BYTES + 1].into(), ..good }).is_err());
     }

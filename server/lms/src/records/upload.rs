@@ -5,7 +5,7 @@ use lectern_proto::v1;
 
 use crate::records::file_tree;
 use crate::store::keys::key2;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
 /// Returns the chunks stored for an upload session, ordered by file and chunk index.
 pub(crate) fn chunks(store: &dyn Store, session: &UploadRecord) -> StoreResult<Vec<(Vec<u8>, UploadChunkRecord)>> {
@@ -30,5 +30,6 @@ pub(crate) fn to_proto(store: &dyn Store, session: &UploadRecord) -> StoreResult
         let mut present = rows.iter().map(|(key, _)| &key[prefix.len()..]).peekable();
         file.missing.retain(|chunk| present.next_if_eq(&&chunk.to_be_bytes()[..]).is_none());
     }
-    Ok(v1::Upload { upload_id: session.upload_id.clone(), expires_at_ms: session.expires_at_ms, files })
+    let accepts_more = store.feature_level()? >= levels::PACKED_CHUNKS;
+    Ok(v1::Upload { upload_id: session.upload_id.clone(), expires_at_ms: session.expires_at_ms, files, accepts_more })
 }

@@ -80,29 +80,47 @@ pub(crate) fn begin_upload(tx: &mut Tx<'_, '_>, request: &v1::BeginUploadRequest
     Ok(v1::BeginUploadResponse { upload: Some(upload::to_proto(tx.store, &session)?) })
 }
 
-/// Stores a chunk in one of the caller's sessions. Sending the same chunk again has no effect.
+/// Stores chunks in one of the caller's sessions. Sending the same chunk again has no effect.
 pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> Result<v1::PutChunkResponse> {
     let mut session = own_session(tx, &request.upload_id)?;
     require_role(tx, &session)?;
+    let first = v1::PackedChunk {
+        file_index: request.file_index,
+        chunk_index: request.chunk_index,
+        data: request.data.clone(),
+        digest: request.digest.clone(),
+    };
+    let more = if tx.context.feature_level >= levels::PACKED_CHUNKS { &request.more[..] } else { &[] };
+    let mut has_changed = false;
+    for chunk in std::iter::once(&first).chain(more) {
+        has_changed |= add_chunk(tx, &mut session, chunk)?;
+    }
+    if has_changed {
+        tx.put(tables::Uploads, key1(&session.upload_id), &session);
+    }
     let file_index = request.file_index as usize;
+    let missing_in_file = chunk_count(session.files[file_index].size) - session.stored_chunks[file_index];
+    Ok(v1::PutChunkResponse { missing_in_file })
+}
+
+/// Returns false if the session already has the chunk.
+fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::PackedChunk) -> Result<bool> {
+    let file_index = chunk.file_index as usize;
     let Some(declaration) = session.files.get(file_index) else {
         return refuse(because::no_file_in_upload(&file_index));
     };
-    check_chunk(declaration, request, tx.chunk_is_checked)?;
-    let key = key3(&session.upload_id, request.file_index, request.chunk_index);
+    check_chunk(declaration, chunk, tx.chunk_is_checked)?;
+    let key = key3(&session.upload_id, chunk.file_index, chunk.chunk_index);
     match tx.store.record(tables::UploadChunks, &key)? {
-        Some(stored) if stored.digest == request.digest => {}
-        Some(_) => {
-            return refuse(because::chunk_changed(&request.chunk_index, &declaration.name));
-        }
+        Some(stored) if stored.digest == chunk.digest => Ok(false),
+        Some(_) => refuse(because::chunk_changed(&chunk.chunk_index, &declaration.name)),
         None => {
             session.stored_chunks[file_index] += 1;
-            extend_session(tx, &mut session)?;
-            store_chunk(tx, &session, request, key)?;
+            extend_session(tx, session)?;
+            store_chunk(tx, session, chunk, key)?;
+            Ok(true)
         }
     }
-    let missing_in_file = chunk_count(session.files[file_index].size) - session.stored_chunks[file_index];
-    Ok(v1::PutChunkResponse { missing_in_file })
 }
 
 /// Returns one of the caller's sessions, with the chunks that are still missing.
@@ -199,7 +217,7 @@ pub(crate) fn too_large(name: &str, size: u64, limit: u64) -> Failure {
     because::file_is_too_large(&name, &size, &limit).with("name", name).with("limit", limit).with("actual", size).into()
 }
 
-fn check_chunk(declaration: &FileDeclaration, request: &v1::PutChunkRequest, digest_verified: bool) -> Result<()> {
+fn check_chunk(declaration: &FileDeclaration, request: &v1::PackedChunk, digest_verified: bool) -> Result<()> {
     let (name, index) = (&declaration.name, request.chunk_index);
     if index >= chunk_count(declaration.size) {
         return refuse(because::no_chunk(&name, &index));
@@ -243,7 +261,7 @@ fn extend_session(tx: &mut Tx<'_, '_>, session: &mut UploadRecord) -> StoreResul
 fn store_chunk(
     tx: &mut Tx<'_, '_>,
     session: &UploadRecord,
-    request: &v1::PutChunkRequest,
+    request: &v1::PackedChunk,
     key: Vec<u8>,
 ) -> StoreResult<()> {
     let chunk = UploadChunkRecord {
@@ -252,10 +270,10 @@ fn store_chunk(
     };
     tx.put(tables::UploadChunks, key, &chunk);
     tx.put_raw(tables::ChunkHolds, key2(&*chunk.digest, &session.upload_id), Vec::new());
-    if !tx.store.contains(tables::Chunks, &chunk.digest)? {
+    // The stored copy may be damaged, and new work must not depend on it.
+    if tx.context.feature_level >= levels::PACKED_CHUNKS || !tx.store.contains(tables::Chunks, &chunk.digest)? {
         tx.put_raw(tables::Chunks, chunk.digest, request.data.to_vec());
     }
-    tx.put(tables::Uploads, key1(&session.upload_id), session);
     Ok(())
 }
 

@@ -289,3 +289,20 @@ fn inactive_user_cannot_continue_upload() {
 fn lookup_id(class: &Class, username: &str) -> String {
     crate::store::lookup::user(&class.world.store, username).unwrap().unwrap().user.unwrap().user_id
 }
+
+#[test]
+fn packed_chunks_are_stored_together_or_not_at_all() {
+    let mut class = class();
+    let pledge = class.pledge("ada", "hw1", &[("a", b"one"), ("b", b"two")]).unwrap();
+    let upload = pledge.upload.unwrap();
+    assert!(upload.accepts_more);
+    let with_second = |content: &[u8]| {
+        let v1::PutChunkRequest { data, digest, .. } = chunk("", 1, 0, content);
+        let more = vec![v1::PackedChunk { file_index: 1, chunk_index: 0, data, digest }];
+        v1::PutChunkRequest { more, ..chunk(&upload.upload_id, 0, 0, b"one") }
+    };
+    assert_eq!(class.put_chunk("ada", with_second(b"too long")), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(missing_chunks(&class, "ada", &upload.upload_id), Ok(vec![0]));
+    assert_eq!(class.put_chunk("ada", with_second(b"two")), Ok(0));
+    class.submit("ada", "hw1", "", &pledge.pledge_id).unwrap();
+}

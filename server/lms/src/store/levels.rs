@@ -126,6 +126,8 @@ pub const ADAPTIVE_TUTOR: u32 = 10;
 /// From this level, a student's latest results and mistakes are stored, and chats with the tutor aren't unread for
 /// staff.
 pub const TUTOR_CHAT: u32 = 11;
+/// From this level, one command can carry several chunks, and an uploaded chunk replaces the stored copy.
+pub const PACKED_CHUNKS: u32 = 11;
 /// From this level, students can join a team that has saved a draft, until the team submits.
 pub const JOIN_AFTER_DRAFT: u32 = 10;
 /// From this level, students can run the public tests on a runner.
@@ -154,6 +156,7 @@ fn needed_by_fields(body: &Body) -> u32 {
         {
             BOUND_FORMULAS
         }
+        Body::PutChunk(request) if !request.more.is_empty() => PACKED_CHUNKS,
         Body::SetMailSettings(request) if request.kinds().any(|kind| kind > MailKind::Due) => MORE_MAIL,
         Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
         Body::SignInWithClaims(claims) if !claims.current_token_id.is_empty() => SAME_PERSON,

@@ -231,7 +231,9 @@ impl<D: Disk> Replica<D> {
             return Ok(());
         }
         if let Some(Rollback { applied, last }) = self.own_rollback(history)? {
-            self.notice(format!("node {peer} saw this node apply entry {applied}, but the log went back to entry {last}"));
+            self.notice(format!(
+                "node {peer} saw this node apply entry {applied}, but the log went back to entry {last}"
+            ));
             self.withdraw();
             return Ok(());
         }
