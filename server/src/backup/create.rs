@@ -185,6 +185,7 @@ fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError
         cluster_id: source.identity.cluster_id.clone(),
         predecessors,
 
+        lists_predecessors: true,
         epoch: source.identity.epoch,
         node: source.identity.node,
         incarnation: source.identity.incarnation.clone(),

@@ -24,6 +24,9 @@ pub(super) struct Manifest {
     /// from before release 0.4.0.
     #[serde(default)]
     pub(super) predecessors: BTreeMap<String, i64>,
+    /// False in backups from before release 0.4.0.
+    #[serde(default)]
+    pub(super) lists_predecessors: bool,
     pub(super) epoch: u64,
     pub(super) node: u64,
     /// Identifies the disk of the node that was backed up.
@@ -141,6 +144,7 @@ pub(super) mod tests {
             version: "0.1.0".into(),
             cluster_id: "C".into(),
             predecessors: BTreeMap::new(),
+            lists_predecessors: false,
             epoch: 1,
             node: 2,
             incarnation: "I".into(),

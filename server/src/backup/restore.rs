@@ -114,9 +114,8 @@ fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<
                     return loss_error(format!("backup {id} has more data: it ends at {more}, and this one at {less}"));
                 }
             }
-            // An unrelated cluster has none of this cluster's data. Manifests without a data directory are from a
-            // release that didn't record predecessors either.
-            Ok(other) if other.data_dir.is_some() && !other.predecessors.contains_key(&manifest.cluster_id) => {}
+            // An unrelated cluster has none of this cluster's data.
+            Ok(other) if other.lists_predecessors && !other.predecessors.contains_key(&manifest.cluster_id) => {}
             // Backup `id` is newer, but is damaged or may continue this cluster. We can't tell whether it has more data.
             _ if id > manifest.id => return loss_error(format!("backup {id} is newer")),
             _ => {}
