@@ -289,7 +289,11 @@ impl Work {
     /// Returns what the current late rule deducts from `score.entered`.
     pub fn deduction(&self, score: &Score) -> i64 {
         if !self.prices_each_attempt(score.source) {
-            return self.price(score).deducted;
+            // A score that is typed over a mean pays no more than the mean, or raising it could cost points.
+            let has_several = self.selection == Selection::Mean && self.attempts.len() > 1;
+            let mean = self.mean(|_, entered| entered).filter(|_| has_several);
+            let of_mean = mean.map(|entered| self.deduction(&Score { source: Source::Quiz, entered, ..*score }));
+            return self.price(score).deducted.min(of_mean.unwrap_or(i64::MAX));
         }
         let left = self.mean(|it, entered| {
             let units = self.own_units(it, score.units);

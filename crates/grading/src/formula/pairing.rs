@@ -133,14 +133,17 @@ impl Program {
             return lists.any(|other| assignment.is_numbered() || self.partner(&other.items, Some(only)).is_some());
         }
         let is_repeated = |at: usize| self.catalog.bindings.repeated_ids.contains(&self.catalog.assignments[at].id);
-        let has_siblings = self.catalog.groups[assignment.group].all.len() > 1;
+        let series = &self.catalog.groups[assignment.group].all;
+        let has_siblings = series.len() > 1;
         shapes.iter().any(|other| match (&*other.items, other.is_group) {
             (&[Some(single)], true) => {
                 let is_elsewhere = self.has_partner(only, other) || self.has_partner(single, shape);
                 is_elsewhere && !self.are_partners(only, single) && !is_repeated(only) && !is_repeated(single)
             }
             ([_], _) => false,
-            (_, true) => assignment.is_numbered() || (self.has_partner(only, other) && !is_repeated(only)),
+            (_, true) => {
+                assignment.is_numbered() || (series.iter().any(|it| self.has_partner(*it, other)) && !is_repeated(only))
+            }
             (weights, false) => {
                 op == ItemOp::Binary(Operator::Multiply)
                     && other.ranks == 0

@@ -9,10 +9,11 @@ use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
 
+use crate::access::actor::CourseAccess;
 use crate::records::audience;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{assignment, dates, group};
+use crate::records::{anonymous, assignment, dates, group};
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
@@ -27,6 +28,15 @@ pub(crate) fn assignments(store: &dyn Store, course_id: &str) -> StoreResult<Vec
     let limit = limits::ASSIGNMENTS_PER_COURSE;
     let rows = store.records(tables::Assignments, &key1(course_id), None, Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(_, assignment)| assignment).filter(|assignment| !assignment.deleted).collect())
+}
+
+/// Returns true if the caller may not see balances. During anonymous grading, a teaching assistant could work out who
+/// wrote a late submission by seeing who has spent late days.
+pub(crate) fn are_withheld(store: &dyn Store, access: &CourseAccess) -> StoreResult<bool> {
+    let is_anonymous = |it: &AssignmentRecord| assignment::is_published(it) && anonymous::is_active(it);
+    Ok(access.is_staff()
+        && !access.is_instructor()
+        && assignments(store, &access.course.course_id)?.iter().any(is_anonymous))
 }
 
 /// A course's allowances (budgets such as late days), and the assignments that students can spend them on.

@@ -66,13 +66,14 @@ pub(crate) fn of_student(
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> StoreResult<OverrideSettings> {
-    let (own, sections) = (read_settings(store, assignment, user_id)?, inherited(store, assignment, user_id)?);
+    let own = read_settings(store, assignment, user_id)?;
+    let (sections, section_ids) = inherited_from(store, assignment, user_id)?;
     let extra_seconds = combine_extra(store, own.extra_seconds, sections.extra_seconds)?;
     let mut settings = OverrideSettings { extra_seconds, ..merged(own, sections) };
     if (sections.due.is_some() || sections.lock.is_some())
         && levels::has_score_causes(store)?
         && let Some(record) = store.record(tables::Overrides, &key2(&assignment.assignment_id, user_id))?
-        && moved_at_ms(store, assignment, user_id)? > record.dates_moved_at_ms
+        && dates_set_at_ms(store, assignment, &section_ids)? > record.dates_moved_at_ms
     {
         // If the section got its dates afterwards, they overtake an extension that was meant to give more time.
         let latest = merge_sections([own, sections]);
@@ -92,20 +93,25 @@ pub(crate) fn inherited(
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> StoreResult<OverrideSettings> {
+    Ok(inherited_from(store, assignment, user_id)?.0)
+}
+
+/// Returns the inherited extension, and the ids of the current or former sections whose dates it has.
+fn inherited_from(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> StoreResult<(OverrideSettings, Vec<String>)> {
     let enrollment = store.record(tables::Enrollments, &key2(&assignment.course_id, user_id))?;
-    let Some(enrollment) = enrollment else { return Ok(OverrideSettings::default()) };
+    let Some(enrollment) = enrollment else { return Ok((OverrideSettings::default(), Vec::new())) };
     let mut current = of_sections(store, assignment, sections::ids(&enrollment))?;
     let published_at_ms = assignment.published_at_ms.unwrap_or(assignment.created_at_ms);
-    let mut later_ids: Vec<&String> = sections::ids(&enrollment).collect();
+    let mut later_ids: Vec<String> = sections::ids(&enrollment).cloned().collect();
     for former in enrollment.former_sections.iter().rev() {
         // Dates that the staff set after the student moved always apply, even if those dates had already passed.
-        let mut set_at_ms =
+        let set_at_ms =
             assignment.dates_moved_at_ms.filter(|_| !former.keeps_dates).max(Some(assignment.created_at_ms));
-        for &id in &later_ids {
-            let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
-            set_at_ms = set_at_ms.max(record.and_then(|record| record.dates_moved_at_ms));
-        }
-        if set_at_ms > Some(former.until_ms) {
+        if set_at_ms.max(dates_set_at_ms(store, assignment, &later_ids)?) > Some(former.until_ms) {
             break;
         }
         let theirs = of_sections(store, assignment, former.section_ids.iter())?;
@@ -114,18 +120,32 @@ pub(crate) fn inherited(
         };
         let keeps_dates = match passed_due(&theirs).map(|due| due.max(published_at_ms)) {
             // The work fell due in the former section, so moving neither forgives lateness nor adds to it.
-            Some(due) => former.keeps_dates && due <= former.until_ms && !absence::was_away(&enrollment, due),
+            // A student who was away then gets the new section's dates, if they can still meet them.
+            Some(due) => {
+                let starts_afresh = absence::was_away(&enrollment, due) && passed_due(&current).is_none();
+                former.keeps_dates && due <= former.until_ms && !starts_afresh
+            }
             // Moving must not make the work overdue at once.
             None => passed_due(&current).is_some(),
         };
         if keeps_dates {
             current = OverrideSettings { due: theirs.due, lock: theirs.lock, ..current };
             if former.keeps_dates {
-                later_ids = former.section_ids.iter().collect();
+                later_ids.clone_from(&former.section_ids);
             }
         }
     }
-    Ok(current)
+    Ok((current, later_ids))
+}
+
+/// Returns the last time that any of these sections got other dates.
+fn dates_set_at_ms(store: &dyn Store, assignment: &AssignmentRecord, ids: &[String]) -> StoreResult<Option<i64>> {
+    let mut latest = None;
+    for id in ids {
+        let record = store.record(tables::Overrides, &key2(&assignment.assignment_id, id))?;
+        latest = latest.max(record.and_then(|record| record.dates_moved_at_ms));
+    }
+    Ok(latest)
 }
 
 fn of_sections<'a>(

@@ -12,6 +12,7 @@ use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::Row;
+use crate::records::quizzes::quiz;
 use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, late_rules, late_terms, lateness};
 use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
@@ -41,6 +42,9 @@ pub(crate) fn open_work(
         } else if let Some(submission) = &submission {
             let status = lateness::status(submission);
             status.due_at_ms.filter(|_| status.late).map(|due_ms| (due_ms, submission.submitted_at_ms))
+        } else if cell.posted && !cell.missing && cell.score > Some(0) {
+            // The staff scored the work without a submission.
+            None
         } else {
             let dates = dates::effective(view.store, course, assignment, user_id)?;
             let can_submit =
@@ -53,10 +57,11 @@ pub(crate) fn open_work(
         };
         let rule = late_rules::of(view.store, course, &ledger.policy, assignment)?;
         let late_ms = rule.late_ms(due_ms, submitted_ms);
-        let is_waived = cell.late_waived && cell.posted;
+        let is_graded = submission.as_ref().is_some_and(|it| it.attempt == cell.graded_attempt);
+        let is_waived = cell.late_waived && cell.posted && is_graded;
         let mut units = cell.late_days;
         // A frozen grade gives up its units once another attempt is graded.
-        let thaws = cell.frozen && submission.as_ref().is_some_and(|it| it.attempt != cell.graded_attempt);
+        let thaws = cell.frozen && !is_graded;
         if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
             let user_ids = late_terms::submitters(view.store, assignment, user_id)?;
             let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
@@ -109,15 +114,15 @@ pub(crate) fn what_if(
         let score = entered[&work.index];
         let mark = &mut marks[work.index];
         *mark = work.mark(score, points_possible(assignment));
-        // A frozen grade keeps its deduction, and a score that staff gave without a submission has none.
+        // A frozen grade keeps its deduction, and so does the average of several attempts.
         let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
-        let is_on_paper = row.cell(assignment.number).attempts == 0
-            && posted.as_ref().is_some_and(|it| !it.automatic && it.entered_score > 0);
         let counted = effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?;
-        let is_frozen = posted.as_ref().is_some_and(|it| it.frozen.is_some() && counted > 0 && it.attempt == counted);
-        if let Some(posted) = posted.filter(|_| is_on_paper || is_frozen) {
+        let settings = quiz::read(view.store, assignment)?.and_then(|quiz| quiz.settings);
+        let is_average = counted > 1 && settings.is_some_and(|it| it.keep() == v1::KeepScore::Average);
+        if let Some(posted) =
+            posted.filter(|it| (it.frozen.is_some() || is_average) && counted > 0 && it.attempt == counted)
+        {
             mark.score = mark.score.max(Some(score - posted.points_deducted));
-            mark.late &= !is_on_paper;
         }
         if mark.score != Some(score) {
             after_deductions.push(v1::WhatIfScore { assignment_slug: assignment.slug.clone(), score: mark.score });

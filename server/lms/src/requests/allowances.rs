@@ -9,7 +9,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};
-use crate::records::{anonymous, assignment, policy};
+use crate::records::policy;
 use crate::rules::{audit, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
@@ -24,12 +24,7 @@ pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> 
     let (store, course_id) = (view.store, &access.course.course_id);
     let book = Book::open(store, course_id, &policy::read(store, course_id)?.policy.unwrap_or_default())?;
     let book = if access.is_staff() { book } else { book.for_students() };
-    // During anonymous grading, a TA could work out who wrote a late submission by seeing who has spent late days.
-    let is_assistant = access.is_staff() && !access.is_instructor();
-    let withheld = is_assistant
-        && allowances::assignments(store, course_id)?
-            .iter()
-            .any(|it| assignment::is_published(it) && anonymous::is_active(it));
+    let withheld = allowances::are_withheld(store, &access)?;
     let row = |student| {
         if withheld {
             Ok(v1::StudentAllowances { student: Some(student), allowances: Vec::new() })

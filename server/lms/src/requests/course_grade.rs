@@ -1,6 +1,7 @@
 //! Explains a student's course grade, and lists which students meet an assignment's prerequisite.
 
 use lectern_grading::Mark;
+use lectern_grading::results::OpenWork;
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, PersonRef};
 
@@ -8,7 +9,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::admission::{self, Admissions};
-use crate::records::allowances::{Account, Book};
+use crate::records::allowances::{self, Account, Book};
 use crate::records::audience;
 use crate::records::course_totals::Ledger;
 use crate::records::quizzes::attempt;
@@ -48,27 +49,35 @@ pub fn explain_course_grade(
     let completed = access.course.state() == CourseState::Completed;
     let book = Book::open(view.store, course_id, &ledger.policy)?;
     let account = if posted_only { book.for_students() } else { book }.account(view.store, user_id)?;
+    let is_withheld = !account.balances().is_empty() && allowances::are_withheld(view.store, &access)?;
+    let account = (!is_withheld).then_some(&account);
     let mut open = Vec::new();
     for (index, (assignment, mark)) in ledger.assignments.iter().zip(&marks).enumerate() {
-        if !completed && is_open(view, &access, assignment, user_id, *mark, &account)? {
+        if !completed && is_open(view, &access, assignment, user_id, *mark, account)? {
             open.push(index);
         }
     }
-    let open = forecast::open_work(view, &access, &ledger, user_id, &open)?;
+    let explained = if is_withheld || access.enrollment.as_ref().is_some_and(enrollment::has_left) {
+        // An outlook would reveal the balances, or tell a former student what has been published since.
+        let open: Vec<_> = open.into_iter().map(OpenWork::on_time).collect();
+        v1::ExplainCourseGradeResponse { outlook: Vec::new(), ..ledger.explain(&marks, &open) }
+    } else {
+        ledger.explain(&marks, &forecast::open_work(view, &access, &ledger, user_id, &open)?)
+    };
     let totals = ledger.totals(&marks);
     let total = Some(ledger.total(&totals, final_override));
-    Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..ledger.explain(&marks, &open) })
+    Ok(v1::ExplainCourseGradeResponse { student: Some(student), total, completed, ..explained })
 }
 
 /// Returns true if a student can still get a score for an assignment. They can't if it closed without a submission, or
-/// if a retake or its lateness costs more than is left of their allowance.
+/// if a retake or its lateness costs more than is left of their allowance. Without `account`, nothing costs too much.
 fn is_open(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user_id: &str,
     mark: Mark,
-    account: &Account,
+    account: Option<&Account>,
 ) -> Result<bool> {
     if !mark.is_open() {
         return Ok(false);
@@ -81,15 +90,15 @@ fn is_open(
         return Ok(true);
     }
     let retake = assignment.settings.as_ref().and_then(|settings| settings.retake.as_ref());
-    if retake
-        .is_some_and(|it| !account.has_taken(assignment) && account.left(&it.allowance, None).unwrap_or(0) < it.units)
-    {
+    if retake.zip(account).is_some_and(|(it, account)| {
+        !account.has_taken(assignment) && account.left(&it.allowance, None).unwrap_or(0) < it.units
+    }) {
         return Ok(false);
     }
     let is_on_paper = !assignment.settings.as_ref().is_some_and(dates::takes_submissions);
     let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
     let unpaid = late_cost::unpaid_allowance(view, &access.course, assignment, user_id, &dates, view.now_ms)?;
-    Ok(is_on_paper || (!dates.is_past_lock(view.now_ms) && unpaid.is_none()))
+    Ok(is_on_paper || (!dates.is_past_lock(view.now_ms) && unpaid.and(account).is_none()))
 }
 
 /// Lists the students that the caller can see, and whether each meets an assignment's prerequisite or has had it

@@ -18,9 +18,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{StoreResult, levels, lookup};
 
-/// Corrects the units of the payers whose grade is frozen. It may hold units that the rules give to earlier work, and
-/// a new attempt ends the freeze.
-fn release_frozen_units(
+/// Corrects the units of the payers whose grade is frozen or has a waiver, because a new attempt ends both.
+fn correct_units(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -28,7 +27,7 @@ fn release_frozen_units(
 ) -> Result<()> {
     for payer in payers {
         if let (Some(student), Some(units)) = (&payer.student, &mut payer.units) {
-            *units = settle::units_after_freeze(view, course, assignment, &student.user_id)?.unwrap_or(*units);
+            *units = settle::units_for_new_attempt(view, course, assignment, &student.user_id)?.unwrap_or(*units);
         }
     }
     Ok(())
@@ -44,16 +43,21 @@ pub(crate) fn unpaid_allowance(
     dates: &EffectiveDates,
     at_ms: i64,
 ) -> Result<Option<String>> {
-    let Some(due_ms) = dates.due_at_ms.filter(|_| dates.is_late(at_ms) && !dates.excused) else { return Ok(None) };
+    let Some(due_ms) = dates.due_at_ms.filter(|_| dates.is_late(at_ms)) else { return Ok(None) };
     let store = view.store;
     let policy = policy::read(store, &course.course_id)?.policy.unwrap_or_default();
     let settings = late_rules::settings(store, &policy, assignment)?;
     if !settings.refuse_unpaid {
         return Ok(None);
     }
+    // An excused member must not get a team's late work past the rule.
+    let user_ids = submitters(store, assignment, user_id)?;
+    if dates.excused && (user_ids.len() == 1 || !levels::has_score_causes(store)?) {
+        return Ok(None);
+    }
     let book = Book::open(store, &course.course_id, &policy)?;
-    let mut payers = payers(store, &book, assignment, &settings, &submitters(store, assignment, user_id)?)?;
-    release_frozen_units(view, course, assignment, &mut payers)?;
+    let mut payers = payers(store, &book, assignment, &settings, &user_ids)?;
+    correct_units(view, course, assignment, &mut payers)?;
     let rule = Rule { settings, calendar: late_rules::calendar(course, &policy) };
     let Quote { refused, .. } =
         late_quote::quote(&rule, &payers, points_possible(assignment), rule.late_ms(due_ms, at_ms));
@@ -120,7 +124,7 @@ impl Terms {
             let units = self.account.left_for(record, &rule.allowance);
             all.push(LatePayer { student: Some(lookup::person(store, user_id)?), units });
             all.extend(payers(store, &self.book, record, &rule, &submitters(store, record, user_id)?[1..])?);
-            release_frozen_units(view, course, record, &mut all)?;
+            correct_units(view, course, record, &mut all)?;
         }
         let retake = settings.retake.as_ref().filter(|_| !self.account.has_taken(record));
         let request = time_request::read(store, record, user_id)?;

@@ -184,7 +184,15 @@ pub(crate) fn score_before_deduction(
     let Some((work, score)) = try_score(view, course, assignment, &typed, Cause::Grader)? else { return Ok(None) };
     let max = grade::max_score(assignment);
     let with_frozen_deduction = work.frozen.map(|frozen| points + frozen.deducted).filter(|entered| *entered <= max);
-    Ok(work.entered_for(&score, points, max).into_iter().chain(with_frozen_deduction).min())
+    let mut by_rules = work.entered_for(&score, points, max);
+    if let Some(entered_score) = by_rules.filter(|_| with_frozen_deduction.is_some())
+        && levels::has_score_causes(view.store)?
+    {
+        // A frozen grade may hold late days that the rules no longer give it, so try the score.
+        let tried = try_score(view, course, assignment, &GradeRecord { entered_score, ..typed }, Cause::Grader)?;
+        by_rules = by_rules.filter(|_| tried.is_some_and(|(_, score)| score.points() >= points));
+    }
+    Ok(by_rules.into_iter().chain(with_frozen_deduction).min())
 }
 
 fn try_score(
@@ -208,19 +216,24 @@ fn try_score(
     Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
 }
 
-/// Returns the allowance units that a new attempt could spend, if the student's grade is frozen and holds some.
-pub(crate) fn units_after_freeze(
+/// Returns the allowance units that a new attempt could spend, if the balance doesn't tell. Grading that attempt
+/// ends a freeze or a waiver, and the units are then shared out again.
+pub(crate) fn units_for_new_attempt(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> Result<Option<u32>> {
     let cell = Row::read(view.store, &course.course_id, user_id)?.cell(assignment.number);
-    if !cell.frozen || cell.late_days == 0 || !levels::has_score_causes(view.store)? {
+    let moves_units = (cell.frozen && cell.late_days > 0) || (cell.late && cell.late_waived);
+    if !moves_units || !levels::has_score_causes(view.store)? {
         return Ok(None);
     }
     let rules = Rules::read(view.store, course)?;
-    let student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, &[assignment], &Trigger::Refresh)?;
+    let waived = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|it| it.late_waived);
+    let charged = waived.map(|it| GradeRecord { late_waived: false, ..it });
+    let trigger = charged.as_ref().map_or(Trigger::Refresh, |it| Trigger::Given(it, Cause::Attempt));
+    let student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, &[assignment], &trigger)?;
     Ok(student.units_after_freeze(assignment.number, view.now_ms))
 }
 

@@ -23,16 +23,28 @@ fn compare(judge: &mut Judge<'_>, kind: &str, user: Name, left_ms: i64, stayed: 
     let row = other.row(user)?;
     for (at, column) in gradebook.columns.iter().enumerate() {
         let cell = client::cell(&column.slug, user)?;
-        if page.dates[at].due_at_ms.is_some_and(|due_ms| due_ms + HOUR_MS < left_ms) {
+        let Some(due_ms) = page.dates[at].due_at_ms.filter(|due_ms| due_ms + HOUR_MS < left_ms) else { continue };
+        if was_enrolled(stayed, cell, due_ms) {
             let [ours, theirs] = [&gradebook.rows[0], &row]
                 .map(|row| row.cells[at])
                 .map(|it| (it.score.filter(|_| !it.excused), it.excused));
             let grades = [stayed, other].map(|term| term.grade(cell));
             let origin = grades[0].or(grades[1]).map(|it| it.origin);
             judge.equal(&format!("{kind}, {origin:?}"), (cell, grades), &ours, &theirs);
+        } else if stayed.grade(cell).is_none() {
+            judge.equal(&format!("{kind}, due while away"), cell, &None, &other.grade(cell));
         }
     }
     Some(())
+}
+
+/// Returns true if the student was enrolled when the work fell due. Work that is published late is due at once.
+fn was_enrolled(term: &Term, cell: Cell, due_ms: i64) -> bool {
+    let assignment = &term.book().assignments[cell.assignment];
+    let at_ms = due_ms.max(assignment.published_at_ms.unwrap_or(assignment.created_at_ms));
+    let student = term.enrollment(cell.user).unwrap_or_default();
+    student.created_at_ms <= at_ms
+        && !student.absences.iter().any(|it| (it.from_ms..it.until_ms.unwrap_or(i64::MAX)).contains(&at_ms))
 }
 
 /// Lets a student be away during the step.

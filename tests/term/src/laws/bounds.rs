@@ -65,7 +65,16 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (term, work) = with_full_marks(&calculated(&event.after, user), user)?;
     let full = term.total(user)?;
     let kind = term.policy().columns.first().map_or("no columns".into(), |it| it.name.clone());
-    for Cell { assignment, .. } in work {
+    for &Cell { assignment, .. } in &work {
+        let own = term.settings(assignment)?;
+        let is_made_up = work.iter().filter_map(|it| term.settings(it.assignment)).any(|other| {
+            other.group == own.group
+                && other.sections != own.sections
+                && [own, other].iter().all(|it| !it.sections.is_empty())
+        });
+        if judge.except(is_made_up, "work that is made up in another section is replaced instead of credited") {
+            continue;
+        }
         let mut settings =
             client::extension(&term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
         settings.excused = true;

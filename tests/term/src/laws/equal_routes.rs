@@ -2,7 +2,7 @@
 //! or teammate brought them.
 
 use lectern_grading::points;
-use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{CountedRecord, MarkingRecord, command::Body};
 use lectern_proto::v1::{self, Presence, SubmissionType, change_grades_request::What};
 
 use super::{Check, Event, Judge};
@@ -72,9 +72,11 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
     (attempt > 0 || team.len() == 1).then_some(())?;
     // Former teammates may have gone on with other work.
-    team.iter()
-        .all(|user| client::counted(before, Cell { assignment, user }) == client::counted(before, cell))
-        .then_some(())?;
+    let counted = |cell| {
+        let number = client::counted(before, cell);
+        before.attempts(cell).into_iter().find(|it| it.attempt == number).map(|it| it.submission_id)
+    };
+    team.iter().all(|user| counted(Cell { assignment, user }) == counted(cell)).then_some(())?;
     let students: Vec<_> = team.iter().map(|&user| message!(StudentFeedback { user, attempt, score })).collect();
     compare("upload", before.after(step.who, command!(GiveFeedback { assignment, students })));
     if let Some(&user) = team.iter().find(|it| **it != user) {
@@ -132,8 +134,9 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         submitted_at_ms: before.now_ms,
         reason: "by mail"
     }))?;
-    let is_pinned = client::counted(after, cell) < client::counted(&other, cell)
-        && after.teammates(user).iter().any(|user| before.grade(Cell { assignment, user }).is_some_and(|it| it.posted));
+    let team = || after.teammates(user).into_iter().map(|user| Cell { assignment, user });
+    let is_pinned = team().any(|cell| client::counted(after, cell) < client::counted(&other, cell))
+        && team().any(|cell| before.grade(cell).is_some_and(|it| it.posted));
     if judge.except(is_pinned, "once a grade is posted, a new attempt counts only if the staff enter or choose it") {
         return None;
     }
@@ -218,6 +221,12 @@ fn fact(step: &Step) -> Option<(&'static str, Option<&'static str>)> {
     Some((kind, step.assignment()))
 }
 
+/// Returns true if a step scores a rubric with a number, whose meaning depends on the criteria's points.
+fn types_points(step: &Step) -> bool {
+    let Body::SetMarks(request) = &step.body else { return false };
+    request.marks.iter().any(|it| it.points.is_some()) || request.overall.as_ref().is_some_and(|it| it.adjustment != 0)
+}
+
 fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let (start, first) = &**event.recent.last()?;
     let second = event.step;
@@ -238,43 +247,23 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
+    if is_same_work && names == ["set_marks", "set_rubric"] && [first, second].into_iter().any(types_points) {
+        // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
+        let assignment = first.assignment()?;
+        let scale = |term: &Term| {
+            let criteria = read!(term, INSTRUCTOR, get_rubric { assignment })?.rubric?.criteria;
+            Some(criteria.into_iter().map(|it| (it.key, it.points)).collect::<Vec<_>>())
+        };
+        (scale(start) == scale(&event.after)).then_some(())?;
+    }
     // Both orders are played at one instant, so that the submission times are equal.
     let one = start.after_step(first)?.after_step(second)?.thawed()?;
     let other = start.after_step(second)?.after_step(first)?.thawed()?;
-    for cell in [first, second]
-        .into_iter()
-        .filter_map(|step| Some(Cell { assignment: step.assignment()?, user: step.students().pop()? }))
-    {
-        let receipts = |term: &Term| {
-            term.attempts(cell)
-                .into_iter()
-                .map(|it| {
-                    (
-                        it.member_user_ids,
-                        it.late,
-                        it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms).filter(|_| it.late),
-                    )
-                })
-                .collect::<Vec<_>>()
-        };
-        let seen = |term: &Term, user| {
-            term.grade(Cell { user, ..cell })
-                .filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric))
-                .map(|it| it.attempt)
-        };
-        if judge.except(
-            receipts(&one) != receipts(&other),
-            "a receipt keeps the team, the due date and the acceptance of its time",
-        ) || judge.except(
-            one.teammates(cell.user).into_iter().any(|user| seen(&one, user) != seen(&other, user)),
-            "a grader scores the attempt that counted at the time",
-        ) || judge.except(
-            names.iter().any(|it| it.starts_with("submit"))
-                && one.attempts(cell).iter().all(|it| it.late)
-                && client::counted(&one, cell) != client::counted(&other, cell),
-            "a later extension doesn't bring back a late attempt that the student has replaced",
-        ) {
-            return None;
+    let submits = names.iter().any(|it| it.starts_with("submit"));
+    for step in [first, second] {
+        if let Some((assignment, user)) = step.assignment().zip(step.students().pop()) {
+            let mut team = one.teammates(user).into_iter().map(|user| Cell { assignment, user });
+            (!team.any(|cell| has_other_facts(judge, [&one, &other], cell, submits))).then_some(())?;
         }
     }
     let replaces_typed = one.differences(&other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
@@ -288,6 +277,49 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
     judge.same_scores(&names.join(" and "), &one, &other);
     Some(())
+}
+
+/// Returns true if the order of two steps decided what was submitted or graded.
+fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, submits: bool) -> bool {
+    let is_held = |term: &Term| {
+        let choice = term.records_of::<CountedRecord>(lectern_lms::Table::Counted, cell).pop();
+        choice.is_some_and(|it| it.chosen_by() == v1::ChosenBy::Posting)
+    };
+    let receipts = |term: &Term| {
+        term.attempts(cell)
+            .into_iter()
+            .map(|it| {
+                (
+                    it.member_user_ids,
+                    it.late,
+                    it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms).filter(|_| it.late),
+                )
+            })
+            .collect::<Vec<_>>()
+    };
+    let seen = |term: &Term| {
+        let edits = |it: &MarkingRecord| {
+            let by_people = it.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
+            (it.attempt, it.overall_revision, by_people.map(|mark| mark.marked_at_ms).max())
+        };
+        let markings: Vec<_> = term.records_of(lectern_lms::Table::Markings, cell).iter().map(edits).collect();
+        let grade =
+            term.grade(cell).filter(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal | Origin::Rubric));
+        (grade.map(|it| it.attempt), markings)
+    };
+    judge.except(
+        receipts(one) != receipts(other),
+        "a receipt keeps the team, the due date and the acceptance of its time",
+    ) || judge.except(
+        is_held(one) != is_held(other),
+        "once a grade is posted, a new attempt counts only if the staff enter or choose it",
+    ) || judge.except(seen(one) != seen(other), "a grader scores the attempt that counted at the time")
+        || judge.except(
+            submits
+                && one.attempts(cell).iter().all(|it| it.late)
+                && client::counted(one, cell) != client::counted(other, cell),
+            "a later extension doesn't bring back a late attempt that the student has replaced",
+        )
 }
 
 fn typed_zero(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -325,7 +357,8 @@ fn averaged_quiz(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         it.lock_at_ms = Some(term.now_ms + 20 * DAY_MS);
     })?)?;
     let attempts = term.attempts(cell);
-    let first = term.grade(cell).filter(|it| it.origin == Origin::Automatic && matches!(&attempts[..], [_]))?;
+    let first =
+        term.grade(cell).filter(|it| it.origin == Origin::Automatic && !it.frozen && matches!(&attempts[..], [_]))?;
     let late = term
         .later(10 * DAY_MS)
         .after(user, command!(StartQuizAttempt { assignment }))?

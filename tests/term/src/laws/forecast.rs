@@ -8,7 +8,7 @@ use lectern_proto::v1;
 use super::moves::Total;
 use super::{Check, Event, Judge};
 use crate::book::{Cell, Origin};
-use crate::class::{self, Name};
+use crate::class::{self, INSTRUCTOR, Name};
 use crate::client;
 use crate::term::{Term, response, username};
 
@@ -26,18 +26,25 @@ fn play_out(term: &Term, cells: &[Cell], percent: u32) -> Option<Term> {
     let submitted =
         cells.iter().filter(|cell| !is_scored(**cell)).try_fold(term.clone(), |term, cell| term.submitted(*cell))?;
     cells.iter().try_fold(submitted, |term, cell| {
-        term.scored(*cell, percent, term.grade(*cell).is_some_and(|it| it.waived && it.posted))
+        // A waiver is for one attempt.
+        let graded = term.grade(*cell).filter(|it| it.posted && it.attempt == client::counted(&term, *cell));
+        term.scored(*cell, percent, graded.is_some_and(|it| it.waived))
     })
 }
 
-/// Returns true if a quiz hides its scores, and so hides that an earlier attempt counts.
-fn hides_attempt(term: &Term, cells: &[Cell], judge: &mut Judge<'_>) -> bool {
+/// Returns true if a true forecast would reveal an unposted score: which attempt of a quiz counts, or a curve.
+fn depends_on_secret(term: &Term, cells: &[Cell], judge: &mut Judge<'_>) -> bool {
     let is_hidden = |cell: &Cell| {
-        term.takes(cell.assignment, v1::SubmissionType::Quiz)
-            && term.grade(*cell).is_none_or(|it| !it.posted)
-            && term.attempts(*cell).pop().is_some_and(|last| last.attempt != client::counted(term, *cell))
+        let quiz = read!(term, INSTRUCTOR, get_quiz { assignment: cell.assignment }).and_then(|it| it.quiz?.settings);
+        let earlier_counts = quiz.zip(term.attempts(*cell).pop()).is_some_and(|(quiz, last)| {
+            last.attempt != client::counted(term, *cell) || (last.attempt > 1 && quiz.keep() == v1::KeepScore::Average)
+        });
+        term.grade(*cell).map_or(earlier_counts, |it| !it.posted && (earlier_counts || it.frozen))
     };
-    judge.except(cells.iter().any(is_hidden), "while a quiz hides which attempt counts, a forecast uses the latest")
+    judge.except(
+        cells.iter().any(is_hidden),
+        "a forecast doesn't reveal an unposted curve, or which attempts of a hidden quiz count",
+    )
 }
 
 fn letter(term: &Term, user: Name) -> Option<String> {
@@ -51,7 +58,7 @@ fn outlook(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let range = explained.outlook.iter().find(|it| it.to >= wanted)?;
     let percent = judge.dice.pick(&[range.from, range.to]);
     let open: Vec<Cell> = explained.open.iter().filter_map(|slug| client::cell(slug, user)).collect();
-    (!hides_attempt(&event.after, &open, judge)).then_some(())?;
+    (!depends_on_secret(&event.after, &open, judge)).then_some(())?;
     let mut term = play_out(&event.after, &open, percent)?;
     judge.equal("open work", (percent, &open), &range.label, &letter(&term, user)?);
     (range.label == letter(&term, user)?).then_some(())?;
@@ -80,7 +87,7 @@ fn what_if(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let percent: u32 = judge.dice.pick(&[40, 80, 100]);
     let mut cells = term.work_of(user);
     cells.retain(|it| judge.dice.split(it.assignment).chance(50));
-    (!hides_attempt(term, &cells, judge)).then_some(())?;
+    (!depends_on_secret(term, &cells, judge)).then_some(())?;
     let tried = |cell: &Cell| {
         let score = term.settings(cell.assignment)?.points_possible * i64::from(percent) / 100;
         Some(message!(WhatIfScore { assignment_slug: cell.assignment, score }))

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use lectern_lms::Table;
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{GradeRecord, command::Body};
 use lectern_proto::v1::{self, SubmissionType, change_grades_request::What};
 
 use super::{Check, Event, Judge};
@@ -111,7 +112,12 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
         Some((marks, marking.adjustment))
     };
     let is_same_rubric = old.origin == Origin::Rubric && new.is_some_and(|new| new.attempt == old.attempt);
+    // Removing the last unscored criterion completes what a person gave another attempt.
+    let is_regraded = cause == "set_rubric"
+        && new.is_some_and(|new| new.attempt != old.attempt)
+        && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
     let holds = new.is_some_and(|new| new.entered == old.entered)
+        || is_regraded
         || judge.except(
             is_same_rubric && (cause == "set_rubric" || by_people(terms[0]) == by_people(terms[1])),
             "a rubric's total follows an edited rubric, and the criteria that only the tests scored",
@@ -160,7 +166,8 @@ fn survives(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let cause = crate::json::name(&body);
         if let Some(next) = term.after(who, body) {
             is_kept(judge, [&term, &next], cell, route, cause);
-            (term.grade(cell)?.entered == next.grade(cell)?.entered).then_some(())?;
+            let [old, new] = [term.grade(cell)?, next.grade(cell)?];
+            (old.entered == new.entered && (old.origin != Origin::Missing || new.origin == old.origin)).then_some(())?;
             term = next;
         }
     }
@@ -220,15 +227,19 @@ fn keeps_share(old: Grade, new: Grade) -> bool {
         && (old.frozen || new.entered == 2 * new.possible || entered(new).compare_share(entered(old)).is_eq())
 }
 
-/// Returns true if the posted points for submitting became a rubric's total in only one of two terms.
+/// Returns true if the posted points for submitting, or another attempt's score, became
+/// a rubric's total in only one of two terms.
 pub(super) fn awaits_rubric(judge: &mut Judge<'_>, one: &Term, other: &Term) -> bool {
     let awaits = one.differences(other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
         [(old, new), (new, old)].iter().any(|(kept, total)| {
-            kept.origin == Origin::Automatic
+            (kept.origin == Origin::Automatic || kept.attempt != total.attempt)
                 && kept.posted
                 && total.origin == Origin::Rubric
                 && total.score < kept.score
         })
     });
-    judge.except(awaits, "if an edit completes a rubric below the posted points for submitting, the work waits for a grader or the tests")
+    judge.except(
+        awaits,
+        "if an edit completes a rubric below the posted score, the work waits for a grader or the tests",
+    )
 }

@@ -154,7 +154,7 @@ fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
             && before
                 .records_of::<GradeRecord>(Table::Grades, it.cell)
                 .iter()
-                .any(|old| !old.adjusted_by_user_id.is_empty())
+                .any(|old| !old.adjusted_by_user_id.is_empty() || old.frozen.is_some())
     });
     judge.except(ends, "a score that a rule gave for missing work ends when the work is no longer missing")
 }

@@ -100,6 +100,7 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if judge.except(
         (waives || is_retake)
             && (balances(before) != balances(after)
+                || changes.iter().any(|it| it.cell.assignment != assignment)
                 || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()),
         "a waiver or a retake changes the units for late work at once, because the late warning must be true",
     ) {
@@ -141,7 +142,17 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         compare(event, judge, who, [&event.before, term], |_| true);
     }
     ((!settings.published || !settings.sections.is_empty()) && judge.dice.chance(30)).then_some(())?;
-    let who = judge.dice.name(term.students().into_iter().filter(|user| !term.shows(user, assignment)))?;
+    // A regrade request stays with its author, even if the score is hidden again.
+    let has_asked = |user: Name| {
+        read!(term, user, list_regrades {})
+            .unwrap_or_default()
+            .regrades
+            .iter()
+            .any(|it| it.assignment_slug == assignment)
+    };
+    let who = judge
+        .dice
+        .name(term.students().into_iter().filter(|user| !term.shows(user, assignment) && !has_asked(user)))?;
     let edited = term.with(client::edit(term, assignment, false, |it| {
         it.title = "Another title".into();
         it.points_possible += 7 * POINT;
@@ -151,6 +162,8 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     // The student can learn the name from a formula, or by attending as a guest, and in no other way.
     let explained = format!("{:?}", read!(term, who, explain_course_grade {}).map(|it| (it.groups, it.open)));
     judge.expect(!explained.contains(&format!("\"{assignment}\"")), "named in the explanation", (who, assignment));
+    // A student whom the staff have scored was there.
+    term.grade(Cell { assignment, user: who }).is_none().then_some(())?;
     let guest = term.with(command!(OpenRoomCode { assignment }))?.after(who, command!(CheckIn { code: assignment }));
     let is_closed = guest.is_none() || judge.except(assignment == "meeting", "a meeting's guest sees the meeting");
     judge.expect(is_closed, "opened by a room code", (who, assignment));

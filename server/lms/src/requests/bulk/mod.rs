@@ -363,6 +363,13 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
             let posts_given = grade::posts_manual_grades(&*tx.store, assignment)?;
             let (posted, posted_at_ms) = grade::posting_state(posts_given, change.before.as_ref(), tx.now_ms());
             let (grader_user_id, adjusted_by_user_id, given_at_ms) = match &*grade.grader_user_id {
+                // A frozen curve must be marked as an adjustment, or a recalculation would take it away.
+                "" if !grade.automatic
+                    && grade.frozen.is_some()
+                    && tx.context.feature_level >= levels::SCORE_CAUSES =>
+                {
+                    (me.clone(), me, None)
+                }
                 "" if !grade.automatic => (me, String::new(), None),
                 grader => (grader.to_owned(), me, change.before.as_ref().map(grade::given_at_ms)),
             };
@@ -444,7 +451,8 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
     for change in &plan.changes {
         let assignment = &plan.assignments[change.assignment];
         let cell = Row::read(&*tx.store, &assignment.course_id, &change.user_id)?.cell(assignment.number);
-        if is_undo || is_retake(assignment) || cell.late || cell.wants_late_days {
+        let may_thaw = cell.frozen && tx.context.feature_level >= levels::SCORE_CAUSES;
+        if is_undo || may_thaw || is_retake(assignment) || cell.late || cell.wants_late_days {
             students.insert(change.user_id.clone());
         }
     }

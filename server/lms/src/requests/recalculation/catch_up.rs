@@ -2,6 +2,7 @@
 //!
 //! Otherwise the result would depend on how far the batches had got. Posting would freeze the grades that they had not
 //! reached, a curve would use a mean of old and new scores, and one change of rules would get the consent of another.
+//! Points that were typed for an edited rubric would be scaled as if they were for the old one.
 
 use lectern_proto::internal::v1::{command::Body, schedule_record::What};
 
@@ -26,6 +27,8 @@ const MIN_JOB_WORK: usize = 200;
 pub(crate) fn before_command(tx: &mut Tx<'_, '_>, body: &Body) -> Result<()> {
     let course = match body {
         Body::ChangeGrades(request) => &request.course,
+        Body::DecideRegrade(request) => &request.course,
+        Body::GiveFeedback(request) => &request.course,
         Body::GiveUnits(request) => &request.course,
         Body::ImportRoster(request) => &request.course,
         Body::ImportTeams(request) => &request.course,
@@ -34,6 +37,8 @@ pub(crate) fn before_command(tx: &mut Tx<'_, '_>, body: &Body) -> Result<()> {
         Body::RecalculateGrades(request) => &request.course,
         Body::RegradeItem(request) => &request.course,
         Body::SetChecker(request) => &request.course,
+        Body::SetGrade(request) => &request.course,
+        Body::SetMarks(request) => &request.course,
         Body::SetOverride(request) => &request.course,
         Body::SetQuiz(request) => &request.course,
         Body::SetRubric(request) => &request.course,

@@ -13,7 +13,7 @@ use lectern_proto::v1::{CheckScores, CheckState, CountsBecause, EventKind, Perso
 
 use crate::access::context::{Audience, Tx};
 use crate::records::assignment::points_possible;
-use crate::records::checks::{best, check, checker, of_attempt, total};
+use crate::records::checks::{best, check, checker, of_attempt, share, total};
 use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade};
@@ -88,10 +88,16 @@ pub(crate) fn update_grade(
     };
     let assignment_id = &*assignment.assignment_id;
     let before = grade::grade(&*tx.store, assignment_id, user_id)?;
-    let attempt = counted_attempt(tx, assignment, user_id)?;
+    let mut attempt = counted_attempt(tx, assignment, user_id)?;
+    let is_rerun = matches!(occasion, Occasion::Rerun) && tx.context.feature_level >= levels::SCORE_CAUSES;
+    if is_rerun && share::of_result(&*tx.store, assignment, user_id, attempt)?.is_none() {
+        // Until the counted attempt has a result, the grade shows that of an earlier one.
+        attempt = before.as_ref().filter(|it| grade::is_by_checker(it)).map_or(attempt, |it| it.attempt);
+    }
     let Some(row) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
-    let result = check(&*tx.store, &row.check_id)?;
-    if result.as_ref().is_some_and(|result| result.state() != CheckState::Checked) {
+    let mut result = check(&*tx.store, &row.check_id)?;
+    // Undoing a rerun takes its score back, even if the earlier check never finished.
+    if result.take_if(|result| result.state() != CheckState::Checked).is_some() && !is_rerun {
         return Ok(());
     }
     let version = result.as_ref().map_or(checker_record.version, |result| result.version);
@@ -247,7 +253,9 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
                 cause: work.cause,
             };
             grading::enter(tx, work.course, assignment, &work.student, given, before.as_ref())?;
-            Ok(counts::set_needs_grading(tx, assignment, user_id, is_partial)?)
+            let is_superseded = tx.context.feature_level >= levels::SCORE_CAUSES
+                && effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)? != work.attempt;
+            Ok(counts::set_needs_grading(tx, assignment, user_id, is_partial || is_superseded)?)
         }
     }
 }

@@ -166,9 +166,8 @@ impl<'a> Student<'a> {
         let (Some(new), Some(stored)) = (outcomes[at].score, self.cells[at].stored_score()) else { return false };
         let limit = self.deduction_limit(at, &stored, &new).filter(|limit| *limit < new.deducted);
         let limited = limit.map(|deducted| Score { deducted, units: stored.units, ..new });
-        self.keeps_stored = self.cells[at].cell.posted
-            && !self.causes[at].may_lower()
-            && self.falls(at, &Outcome { score: limited.or(Some(new)), ..outcomes[at] });
+        self.keeps_stored =
+            !self.causes[at].may_lower() && self.falls(at, &Outcome { score: limited.or(Some(new)), ..outcomes[at] });
         self.works[at].frozen = if self.keeps_stored { self.frozen_score(at) } else { limited };
         self.works[at].frozen.is_some()
     }
@@ -208,7 +207,9 @@ impl<'a> Student<'a> {
         let at = self.cells.iter().position(|facts| facts.assignment.number == number)?;
         self.guards[at] = Guard::Free;
         self.derive();
-        Some(derive::units_available(&self.works, &self.bank, self.works[at].rule.allowance()?, at, at_ms))
+        // The bank is only read if the work has a use for units.
+        let allowance = self.works[at].rule.allowance().filter(|name| self.bank.contains_key(*name))?;
+        Some(derive::units_available(&self.works, &self.bank, allowance, at, at_ms))
     }
 
     /// Returns the former points possible of the grade at index `at`, if they have just changed and it must not fall.
