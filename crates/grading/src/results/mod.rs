@@ -212,10 +212,14 @@ impl CourseRules {
         let Some(plan) = self.plan.as_ref().filter(|_| marks.iter().any(Mark::is_excused)) else { return Vec::new() };
         let assignments = || marks.iter().zip(&self.program.catalog.assignments);
         let mut plan = plan.clone();
-        let is_begun = |mark: &Mark| mark.score > Some(0) || mark.is_excused();
-        let mut try_full_marks = |keeps_excuses: bool, only_begun: bool| {
+        // Only work that has at least the score `least(possible)` gets full marks.
+        let mut try_full_marks = |keeps_excuses: bool, least: fn(i64) -> Option<i64>| {
             let full = assignments().map(|(mark, assignment)| Mark {
-                score: Some(if only_begun && !is_begun(mark) { 0 } else { assignment.possible }),
+                score: Some(if mark.score < least(assignment.possible) && !mark.is_excused() {
+                    0
+                } else {
+                    assignment.possible
+                }),
                 excused: mark.not_assigned || (keeps_excuses && mark.excused),
                 done: true,
                 late: false,
@@ -226,10 +230,11 @@ impl CourseRules {
             let score = self.score(&evaluator, &totals);
             (self.score.and(score.ok()), self.label(&evaluator, score).ok())
         };
-        let best = try_full_marks(false, false);
+        let best = try_full_marks(false, |_| None);
         // Optional work, such as retakes, must not be needed to make up for an excuse.
-        let rest_is_optional = try_full_marks(false, true) == best;
-        let excused = try_full_marks(true, rest_is_optional);
+        let full_or_begun: [fn(i64) -> Option<i64>; 2] = [Some, |_| Some(1)];
+        let required = full_or_begun.into_iter().find(|least| try_full_marks(false, *least) == best);
+        let excused = try_full_marks(true, required.unwrap_or(|_| None));
         let is_met = excused.0 >= best.0 && excused.1 == best.1;
         assignments().filter(|(mark, _)| !is_met && mark.is_excused()).map(|(_, it)| it.slug.clone()).collect()
     }

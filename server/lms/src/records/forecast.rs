@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use lectern_grading::late_quote;
 use lectern_grading::results::OpenWork;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
@@ -11,8 +12,7 @@ use crate::access::context::View;
 use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
-use crate::records::gradebook_rows::Row;
-use crate::records::quizzes::quiz;
+use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, late_rules, late_terms, lateness};
 use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
@@ -42,8 +42,7 @@ pub(crate) fn open_work(
         } else if let Some(submission) = &submission {
             let status = lateness::status(submission);
             status.due_at_ms.filter(|_| status.late).map(|due_ms| (due_ms, submission.submitted_at_ms))
-        } else if cell.posted && !cell.missing && cell.score > Some(0) {
-            // The staff scored the work without a submission.
+        } else if is_done_on_paper(cell) {
             None
         } else {
             let dates = dates::effective(view.store, course, assignment, user_id)?;
@@ -72,6 +71,7 @@ pub(crate) fn open_work(
             }
             let account = book.account(view.store, user_id)?;
             let earlier = indexes.iter().take_while(|other| **other != index).map(|other| &ledger.assignments[*other]);
+            let earlier = earlier.filter(|other| !is_done_on_paper(row.cell(other.number)));
             let for_retakes: u32 = earlier.map(|other| account.retake_cost(other, &rule.settings.allowance)).sum();
             payers[0].units = payers[0].units.map(|left| left.saturating_sub(for_retakes));
             let shares = late_quote::quote(&rule, &payers, points_possible(assignment), late_ms).shares;
@@ -86,12 +86,19 @@ pub(crate) fn open_work(
     Ok(open)
 }
 
+/// Returns true if the staff scored the work without a submission, so that none is expected.
+fn is_done_on_paper(cell: Cell) -> bool {
+    cell.attempts == 0 && cell.posted && !cell.missing && cell.score > Some(0)
+}
+
 /// Returns the totals that the calling student would have with some other scores. Excused work stays excused.
+/// `try_grade` returns what would be stored if a grader entered a grade.
 pub(crate) fn what_if(
     view: &View<'_>,
     access: &CourseAccess,
     ledger: &mut Ledger,
     scores: &[v1::WhatIfScore],
+    try_grade: impl Fn(&AssignmentRecord, GradeRecord) -> Result<Option<GradeRecord>>,
 ) -> Result<v1::GradeProjection> {
     let user_id = view.actor.user_id();
     let row = ledger.row(view.store, &access.course.course_id, user_id)?;
@@ -114,15 +121,19 @@ pub(crate) fn what_if(
         let score = entered[&work.index];
         let mark = &mut marks[work.index];
         *mark = work.mark(score, points_possible(assignment));
-        // A frozen grade keeps its deduction, and so does the average of several attempts.
+        // The late rule alone doesn't give the deduction of a frozen grade, or of the average of several attempts.
         let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
         let counted = effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?;
-        let settings = quiz::read(view.store, assignment)?.and_then(|quiz| quiz.settings);
-        let is_average = counted > 1 && settings.is_some_and(|it| it.keep() == v1::KeepScore::Average);
-        if let Some(posted) =
-            posted.filter(|it| (it.frozen.is_some() || is_average) && counted > 0 && it.attempt == counted)
-        {
-            mark.score = mark.score.max(Some(score - posted.points_deducted));
+        if let Some(posted) = posted.filter(|it| it.points_possible.is_some() && counted > 0) {
+            let typed = GradeRecord {
+                entered_score: score,
+                attempt: counted,
+                late_waived: posted.late_waived && posted.attempt == counted,
+                grader_user_id: user_id.into(),
+                automatic: false,
+                ..posted
+            };
+            mark.score = try_grade(assignment, typed)?.as_ref().map(grade::score);
         }
         if mark.score != Some(score) {
             after_deductions.push(v1::WhatIfScore { assignment_slug: assignment.slug.clone(), score: mark.score });

@@ -111,7 +111,10 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     }
     response.not_assigned = not_assigned(view, &access, &ledger)?;
     if !request.what_if.is_empty() {
-        response.projection = Some(forecast::what_if(view, &access, &mut ledger, &request.what_if)?);
+        response.projection =
+            Some(forecast::what_if(view, &access, &mut ledger, &request.what_if, |assignment, typed| {
+                settle::derived(view, &access.course, assignment, typed, settle::Cause::Grader)
+            })?);
     }
     response.groups =
         group::without_unpublished(ledger.groups, &assignment::only_visible(view.store, &access, ledger.assignments)?);

@@ -67,7 +67,8 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let kind = term.policy().columns.first().map_or("no columns".into(), |it| it.name.clone());
     for &Cell { assignment, .. } in &work {
         let own = term.settings(assignment)?;
-        let is_made_up = work.iter().filter_map(|it| term.settings(it.assignment)).any(|other| {
+        let graded = term.book().grades.keys().filter(|it| it.user == user);
+        let is_made_up = graded.filter_map(|it| term.settings(it.assignment)).any(|other| {
             other.group == own.group
                 && other.sections != own.sections
                 && [own, other].iter().all(|it| !it.sections.is_empty())
@@ -131,7 +132,16 @@ fn raising(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let old = event.after.total(user)?;
     let new = raised.total(user).filter(|it| !it.has_problem)?;
     let kind = if raised.grade(cell)?.score < grade.score { "the score falls" } else { "the total falls" };
-    judge.expect(new.current >= old.current && new.last >= old.last, kind, (cell, grade, score, old, new));
+    let dropped = |term: &Term| {
+        term.groups().into_iter().filter_map(|it| it.settings).all(|it| it.weight == 0 || it.bonus).then_some(())?;
+        Some(term.row(user)?.cells.iter().map(|it| (it.dropped, it.dropped_in_final)).collect::<Vec<_>>())
+    };
+    let holds = (new.current >= old.current && new.last >= old.last)
+        || judge.except(
+            dropped(&event.after) != dropped(&raised),
+            "a group drops what is best for its own percentage, even in a course without weights",
+        );
+    judge.expect(holds, kind, (cell, grade, score, old, new));
     Some(())
 }
 

@@ -68,6 +68,9 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_plain =
         |user| before.grade(Cell { assignment, user }).is_none_or(|it| !it.own && !it.waived && it.entered != score);
     (!request.only_this_student && !request.waive_late && team.iter().copied().all(is_plain)).then_some(())?;
+    // Raising one member's score doesn't ask to lower a teammate's, but naming that teammate does.
+    let is_above = |user| before.grade(Cell { assignment, user }).is_some_and(|it| it.posted && it.entered > score);
+    (old.is_none_or(|it| it.entered > score) || !team.iter().copied().any(is_above)).then_some(())?;
     let mut compare = |route, other: Option<Term>| other.map(|other| judge.same_scores(route, after, &other));
 
     (attempt > 0 || team.len() == 1).then_some(())?;
@@ -221,10 +224,14 @@ fn fact(step: &Step) -> Option<(&'static str, Option<&'static str>)> {
     Some((kind, step.assignment()))
 }
 
-/// Returns true if a step scores a rubric with a number, whose meaning depends on the criteria's points.
-fn types_points(step: &Step) -> bool {
+/// Returns true if a step scores a rubric with a number, or builds on a typed total. The meaning of both depends on
+/// the criteria's points.
+fn types_points(term: &Term, step: &Step) -> bool {
     let Body::SetMarks(request) = &step.body else { return false };
-    request.marks.iter().any(|it| it.points.is_some()) || request.overall.as_ref().is_some_and(|it| it.adjustment != 0)
+    let grade = client::cell(&request.assignment, &request.user).and_then(|cell| term.grade(cell));
+    grade.is_some_and(|it| it.origin == Origin::TypedTotal)
+        || request.marks.iter().any(|it| it.points.is_some())
+        || request.overall.as_ref().is_some_and(|it| it.adjustment != 0)
 }
 
 fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
@@ -247,7 +254,10 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
-    if is_same_work && names == ["set_marks", "set_rubric"] && [first, second].into_iter().any(types_points) {
+    if is_same_work
+        && names == ["set_marks", "set_rubric"]
+        && [first, second].into_iter().any(|it| types_points(start, it))
+    {
         // 15 of 40 points and 15 of 60 are different facts. The law of bounds checks that they keep their share.
         let assignment = first.assignment()?;
         let scale = |term: &Term| {

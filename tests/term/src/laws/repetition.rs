@@ -1,7 +1,7 @@
 //! A retry with the same key changes nothing. Refusals and batch sizes change nothing. Undo restores.
 
 use lectern_lms::Table;
-use lectern_proto::internal::v1::{GradeRecord, command::Body};
+use lectern_proto::internal::v1::{GradeRecord, OverrideRecord, command::Body};
 use lectern_proto::v1::{self, RerunAction, change_grades_request::What};
 
 use super::{Check, Event, Judge};
@@ -14,6 +14,7 @@ pub(super) const CHECKS: &[Check] = &[
     Check::always(30, "a retry changes nothing", retry),
     Check::always(100, "a refusal changes nothing", refusal),
     Check::effect(50, "the size of batches changes nothing", batches),
+    Check::always(100, "a score that overtakes a job equals one that waits", overtaking),
     Check::effect(100, "undo restores", undo),
     Check::effect(100, "undo restores after other changes", later_undo),
     Check::effect(50, "restoring a rule restores the scores", restore),
@@ -49,6 +50,17 @@ fn batches(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     (pause_ms == 0 || !ends_bulk_score(event, judge)).then_some(())?;
     let kind = format!("{}{}", step.name(), if pause_ms > 0 { " with a pause" } else { "" });
     judge.same_scores(&kind, &event.before.after_step(step)?.later(pause_ms), &slow.later(pause_ms));
+    Some(())
+}
+
+fn overtaking(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let step = event.step;
+    let is_score = matches!(step.body, Body::SetGrade(_) | Body::SetMarks(_));
+    let cell = event.cell().filter(|_| is_score && event.was_busy && event.answer.is_ok())?;
+    (client::counted(&event.unsettled, cell) == client::counted(&event.before, cell)).then_some(())?;
+    let [waited, hurried] =
+        [&event.before.after_step(step)?, &event.after].map(|it| it.grade(cell).map(|it| it.entered));
+    judge.equal(step.name(), cell, &waited, &hurried);
     Some(())
 }
 
@@ -125,6 +137,7 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
             }
             let settings =
                 client::extension(before, &it.assignment, &it.user, &it.section).and_then(|old| old.settings);
+            let settings = settings.and_then(|old| in_effect(before, &it.assignment, old));
             Body::SetOverride(v1::SetOverrideRequest {
                 settings: settings.or(Some(v1::OverrideSettings::default())),
                 lower: true,
@@ -146,17 +159,32 @@ fn restore(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
+/// Returns an extension with the class's due date if that has overtaken it. Setting the old date again would shorten
+/// the time.
+fn in_effect(term: &Term, assignment: &str, mut settings: v1::OverrideSettings) -> Option<v1::OverrideSettings> {
+    let id = &term.book().assignments.get(assignment)?.assignment_id;
+    let records = term.records::<OverrideRecord>(Table::Overrides, &[id]);
+    let gave_time = records.iter().any(|it| it.due_is_later && it.settings == Some(settings));
+    if let Some(due) = settings.due.as_mut().filter(|_| gave_time) {
+        due.at_ms = due.at_ms.zip(term.settings(assignment)?.due_at_ms).map(|(own, class)| own.max(class));
+    }
+    Some(settings)
+}
+
 fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
     let Event { before, after, .. } = event;
     let ends = before.differences(after).iter().any(|it| {
         it.old.is_some_and(|old| old.origin == Origin::Missing)
-            && it.new.is_none()
+            && it.new.is_none_or(|new| new.possible == 0)
             && before
                 .records_of::<GradeRecord>(Table::Grades, it.cell)
                 .iter()
                 .any(|old| !old.adjusted_by_user_id.is_empty() || old.frozen.is_some())
     });
-    judge.except(ends, "a score that a rule gave for missing work ends when the work is no longer missing")
+    judge.except(
+        ends,
+        "a score that a rule gave for missing work ends when the work is no longer missing, or is worth nothing",
+    )
 }
 
 /// Neither change has consent, so a deduction that shrank with the points must grow again.

@@ -10,7 +10,7 @@ use crate::class::{INSTRUCTOR, LIMITED_TA, Name, OUTSIDERS, STUDENTS, TA};
 use crate::client;
 use crate::draw::{Choice, choice};
 use crate::pages::Page;
-use crate::term::Term;
+use crate::term::{Term, username};
 
 pub(super) const CHECKS: &[Check] = &[
     Check::effect(8, "another student's work", classmate),
@@ -144,11 +144,11 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ((!settings.published || !settings.sections.is_empty()) && judge.dice.chance(30)).then_some(())?;
     // A regrade request stays with its author, even if the score is hidden again.
     let has_asked = |user: Name| {
-        read!(term, user, list_regrades {})
+        read!(term, INSTRUCTOR, list_regrades {})
             .unwrap_or_default()
             .regrades
             .iter()
-            .any(|it| it.assignment_slug == assignment)
+            .any(|it| it.assignment_slug == assignment && username(it.author.as_ref()) == user)
     };
     let who = judge
         .dice
@@ -198,7 +198,8 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         "list_admissions",
         "list_attendance",
     ];
-    event.step.assignment().filter(|it| event.before.is_anonymous(it) && event.after.is_anonymous(it))?;
+    let assignment =
+        event.step.assignment().filter(|it| event.before.is_anonymous(it) && event.after.is_anonymous(it))?;
     matches!(
         event.step.body,
         Body::Submit(_) | Body::SetGrade(_) | Body::SetMarks(_) | Body::GiveFeedback(_) | Body::ChooseAttempt(_)
@@ -206,7 +207,11 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     .then_some(())?;
     let moves_late_days =
         event.before.differences(&event.after).iter().any(|it| Some(it.cell.assignment) != event.step.assignment());
-    if judge.except(moves_late_days, "late days that anonymous work takes or frees change the deductions of other work")
+    let is_shared =
+        STUDENTS.iter().any(|user| !event.before.shows(user, assignment) && event.after.shows(user, assignment));
+    if judge.except(is_shared, "a team's submission assigns anonymous work to its members in other sections")
+        || judge
+            .except(moves_late_days, "late days that anonymous work takes or frees change the deductions of other work")
     {
         return None;
     }

@@ -38,18 +38,20 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     let new_marking = || marking::new_marking(assignment, user_id, work.attempt, before.as_ref());
     let mut marking = stored.clone().unwrap_or_else(new_marking);
     let marks_before = format_marks(&marking);
+    let (_, was_complete) = score::total(&rubric, &marking);
     let is_changed = update_marks(tx.now_ms(), &rubric, &mut marking, points_by_criterion);
     let (sum, complete) = score::total(&rubric, &marking);
     let is_rubric_grade = score::is_from_marking(before.as_ref(), &marking);
     let is_replaceable = before.as_ref().is_none_or(grade::is_machine_graded);
     let is_empty = marking.marks.iter().all(|mark| mark.cleared);
     let mut is_graded = is_rubric_grade;
-    if is_rubric_grade && is_replaceable && is_empty {
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    // If the tests no longer score every criterion, the sum of the others is no grade.
+    if is_rubric_grade && is_replaceable && (is_empty || (has_causes && was_complete && !complete)) {
         scores::withdraw(tx, work)?;
         is_graded = false;
     } else if !is_empty && (is_rubric_grade || (complete && is_replaceable)) {
         let entered = (sum + marking.adjustment).clamp(0, grade::max_score(assignment));
-        let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
         let total = before.as_ref().map(|it| if has_causes { score::total_of(it) } else { it.entered_score });
         if !is_rubric_grade || total != Some(entered) {
             let rubric_grade = before.as_ref().filter(|_| is_rubric_grade);

@@ -208,7 +208,8 @@ impl<'a> Student<'a> {
         self.guards[at] = Guard::Free;
         self.derive();
         // The bank is only read if the work has a use for units.
-        let allowance = self.works[at].rule.allowance().filter(|name| self.bank.contains_key(*name))?;
+        let allowance =
+            self.works[at].rule.allowance().filter(|name| self.bank.contains_key(*name) && !self.works[at].excused)?;
         Some(derive::units_available(&self.works, &self.bank, allowance, at, at_ms))
     }
 

@@ -1,0 +1,18 @@
+# bounds: an excuse keeps full marks full (passed)
+# (hw-lists, dee, Total { current: Some(10000), last: Some(10000), letters: [, A], has_problem: false }, Total { current: Some(10000), last: Some(10000), letters: [B, B], has_problem: false })
+6373 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_rule":{"steps":[{"deduct":1000,"floor":4000},{"after_seconds":172800,"cap":4000}],"latest_counts":true},"allowances":[{"name":"tokens","units":2}]}}
+3822 +0h ines create_assignment_group {"slug":"homework","settings":{"name":"homework","weight":6000}}
+2045 +0h ines create_assignment_group {"slug":"exams","settings":{"name":"exams","weight":6000}}
+2395 +0h ines create_assignment_group {"slug":"retakes","settings":{"name":"retakes"}}
+9773 +0h ines create_assignment {"slug":"hw-lists","settings":{"title":"hw-lists","points_possible":1000000,"due_at_ms":1788352200000,"submission_types":[1,2],"post_manually":true,"published":true,"group":"homework"}}
+189 +0h ines create_assignment {"slug":"hw-trees","settings":{"title":"hw-trees","points_possible":1000000,"due_at_ms":1788265800000,"lock_at_ms":1788525000000,"submission_types":[1,2],"group":"homework"}}
+3896 +0h ines create_assignment {"slug":"redo-loops","settings":{"title":"redo-loops","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[1,2],"group":"retakes","retake":{"allowance":"tokens","units":1}}}
+976 +0h ines create_assignment {"slug":"redo-lists","settings":{"title":"redo-lists","points_possible":1000000,"due_at_ms":1788611400000,"lock_at_ms":1788870600000,"submission_types":[1,2],"group":"retakes"}}
+789 +0h ines create_assignment {"slug":"final","settings":{"title":"final","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[4],"post_manually":true,"group":"exams"}}
+3914 +0h ines update_assignment {"assignment":"redo-lists","settings":{"title":"redo-lists","points_possible":1000000,"due_at_ms":1788611400000,"lock_at_ms":1788870600000,"submission_types":[1,2],"published":true,"group":"retakes","late_rule":{"steps":[{"deduct":2500,"every_seconds":86400}],"latest_counts":true}},"lower":true}
+2545 +0h ines update_assignment {"assignment":"redo-loops","settings":{"title":"redo-loops","points_possible":1100000,"due_at_ms":1788265800000,"submission_types":[1,2],"published":true,"group":"retakes","retake":{"allowance":"tokens","units":1}}}
+4688 +0h tom set_grade {"assignment":"redo-loops","user":"dee","score":610500}
+1562 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_rule":{"steps":[{"deduct":1000,"every_seconds":86400}]},"allowances":[{"name":"tokens","units":3}],"days_off":{"weekend":[6]},"columns":[{"name":"passed","formula":"count(max(homework, min(retakes, 70)) >= 70)"}],"results":[{"label":"A","condition":"passed >= 2 and percent(final) >= 80"},{"label":"B","condition":"passed >= 1"},{"label":"F"}]}}
+1406 +0h ines update_assignment {"assignment":"final","settings":{"title":"final","points_possible":1000000,"due_at_ms":1788265800000,"submission_types":[4],"post_manually":true,"published":true,"group":"exams","points_for_submitting":true,"late_rule":{"latest_counts":true}},"lower":true}
+7370 +0h ines update_assignment {"assignment":"hw-trees","settings":{"title":"hw-trees","points_possible":1000000,"due_at_ms":1788265800000,"lock_at_ms":1788525000000,"submission_types":[1,2],"published":true,"group":"homework"}}
+7543 +0h tom choose_attempt {"assignment":"hw-loops","user":"dee","reason":"wrong file"}
