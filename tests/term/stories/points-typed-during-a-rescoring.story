@@ -8,4 +8,4 @@
 1 +0h ines set_marks {"assignment":"final","user":"eli","marks":[{"criterion":"works","points":200000}]}
 1 +0h ines set_marks {"assignment":"final","user":"fay","marks":[{"criterion":"works","points":200000}]}
 1 ~0h ines set_rubric {"assignment":"final","criteria":[{"key":"works","title":"works","points":1000000,"scoring":1}]}
-1 ~0h ines set_marks {"assignment":"final","user":"fay","marks":[{"criterion":"works","points":450000}]}
+1 ~0h lia set_marks {"assignment":"final","user":"cy","marks":[{"criterion":"works","points":450000}]}

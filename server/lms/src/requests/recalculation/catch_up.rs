@@ -50,7 +50,9 @@ pub(crate) fn before_command(tx: &mut Tx<'_, '_>, body: &Body) -> Result<()> {
         Body::UpdateGradingPolicy(request) => &request.course,
         _ => return Ok(()),
     };
-    run_jobs(tx, course)
+    let is_score =
+        matches!(body, Body::DecideRegrade(_) | Body::GiveFeedback(_) | Body::SetGrade(_) | Body::SetMarks(_));
+    run_jobs(tx, course, is_score)
 }
 
 /// Runs a preview on the state that its command would start from.
@@ -60,17 +62,18 @@ pub(crate) fn before_preview<T>(
     query: impl FnOnce(&View<'_>) -> Result<T>,
 ) -> Result<T> {
     preview::run(view, |tx| {
-        run_jobs(tx, course)?;
+        run_jobs(tx, course, false)?;
         query(&View { store: &*tx.store, ..*view })
     })
 }
 
-fn run_jobs(tx: &mut Tx<'_, '_>, course: &str) -> Result<()> {
+/// For a teaching assistant who is limited to some sections, the jobs run only before a score.
+fn run_jobs(tx: &mut Tx<'_, '_>, course: &str, is_score: bool) -> Result<()> {
     if tx.context.feature_level < levels::SCORE_CAUSES {
         return Ok(());
     }
     let course_id = match tx.course(course, Role::Staff) {
-        Ok(access) if !access.is_limited() => access.course.course_id,
+        Ok(access) if is_score || !access.is_limited() => access.course.course_id,
         // The command's handler decides whether to refuse.
         Ok(_) | Err(Failure::Refused(_)) => return Ok(()),
         Err(failure) => return Err(failure),

@@ -114,7 +114,7 @@ pub(crate) fn update_grade(
         cause: occasion.cause(before.as_ref(), attempt, best_counts),
     };
     let result_for = |scores: CheckScores| result.as_ref().filter(|_| settings.scores() == scores);
-    if let Some(result) = result_for(CheckScores::Criteria) {
+    if let Some(result) = result_for(CheckScores::Criteria).filter(|_| assignment.rubric || !is_rerun) {
         let by_criterion = criterion_points(&*tx.store, assignment, &version, result)?;
         return marks::fill(tx, &work, &by_criterion);
     }
