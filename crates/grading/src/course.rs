@@ -4,6 +4,7 @@ use num_bigint::BigUint;
 use num_rational::Ratio;
 
 use crate::drops::{self, Counted};
+use crate::points::POINT;
 use crate::{Edition, Percent};
 
 /// A weight of 100 %.
@@ -165,7 +166,9 @@ impl WeightedSum {
 ///
 /// Full marks in a bonus group add its weight, and higher scores add no more. If the regular weights sum to more than
 /// 100 %, the bonus is scaled down like them. In a course without weights, a bonus without a weight adds its points.
+/// In a course with weights, if all of a bonus group's work is worth 0 points, each point adds one percentage point.
 fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Tally) -> Share {
+    let bonuses = rules.iter().zip(groups).filter(|(rules, _)| rules.bonus && rules.weight > 0);
     let groups = || rules.iter().zip(groups.iter().map(tally));
     let regular = || groups().filter(|(rules, _)| !rules.bonus);
     let regular_weight: u64 = regular().map(|(rules, _)| u64::from(rules.weight)).sum();
@@ -178,13 +181,15 @@ fn total(rules: &[Rules], groups: &[GroupTotals], tally: fn(&GroupTotals) -> &Ta
         let sum = WeightedSum::of(regular().map(|(rules, tally)| (rules.weight, tally)));
         Share { numerator: sum.numerator, denominator: sum.denominator * sum.total_weight }
     };
-    for (rules, tally) in groups().filter(|(rules, _)| rules.bonus && rules.weight > 0) {
+    for (rules, group) in bonuses {
+        let tally = tally(group);
         let most = Ratio::new(u128::from(rules.weight), regular_weight.max(FULL_WEIGHT).into());
         let earned = match tally.possible {
             0 if regular_weight == 0 && regular_points > 0 => {
                 Ratio::new(unsigned(tally.score), unsigned(regular_points))
             }
-            0 => continue,
+            0 if group.r#final.possible == 0 => Ratio::new(unsigned(tally.score), unsigned(100 * POINT)),
+            0 => most * Ratio::new(unsigned(tally.score), unsigned(group.r#final.possible)),
             possible => most * Ratio::new(unsigned(tally.score), unsigned(possible)),
         };
         let (numerator, denominator) = earned.min(most).into_raw();
@@ -221,7 +226,6 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::points::POINT;
 
     fn work(score: Option<i64>, possible: i64) -> Work {
         Work { possible: possible * POINT, score: score.map(|score| score * POINT), ..Work::default() }
@@ -302,6 +306,15 @@ mod tests {
     fn zero_point_work_is_extra_credit() {
         assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 10), work(Some(1), 0)])]), both("90.00", "90.00"));
         assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 0)])]), both("none", "none"));
+    }
+
+    #[test]
+    fn zero_point_bonus_adds_percentage_points() {
+        for (score, expected) in [(3, "83.00"), (9, "85.00")] {
+            let mut bonus = group(5, 0, vec![work(Some(score), 0)]);
+            bonus.rules.bonus = true;
+            assert_eq!(totals(&[group(100, 0, vec![work(Some(8), 10)]), bonus]), both(expected, expected));
+        }
     }
 
     #[test]

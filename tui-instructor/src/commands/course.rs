@@ -92,6 +92,7 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
         base_revision: args.base,
         sis_course_id: args.sis_id,
         with_work: false,
+        bind_formulas_like: String::new(),
         lower: false,
     };
     let Some(response) = rule_change::apply(request, args.consent, session).await? else { return Ok(()) };

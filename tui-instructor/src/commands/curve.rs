@@ -6,6 +6,7 @@ use lectern_cli::{Error, Result, Session, json, pages, text};
 use lectern_proto::v1::{self, change_grades_request::What, grade_rule::How};
 use serde_json::json;
 
+use super::grade::EXCUSED_NOTE;
 use super::grade_file::{self, GradeImport};
 use super::roster::{format_notes, notes_to_json};
 use super::table_file::{self, Export};
@@ -79,14 +80,15 @@ async fn change_grades(
 ) -> Result<()> {
     let BulkChangeArgs { preview, reason } = options;
     let GradeImport { what, criteria, excuses, already_excused, notes } = import;
-    let base_request = v1::ChangeGradesRequest {
+    let mut base_request = v1::ChangeGradesRequest {
         course: course.clone(),
         assignment,
         what,
         preview,
         reason: reason.reason,
-        plan: Vec::new(),
+        ..Default::default()
     };
+    grade_file::add_excuses(&mut base_request, &excuses, session).await?;
     let fetch_preview = async || {
         let mut request = v1::ChangeGradesRequest { preview: true, ..base_request.clone() };
         if request.what == Some(What::Undo(String::new())) {
@@ -116,7 +118,9 @@ async fn change_grades(
     response.unchanged += already_excused;
     criteria.add_to(&mut response);
     if !preview {
-        grade_file::excuse(&course, &excuses, session).await?;
+        if base_request.excuses.is_empty() {
+            grade_file::excuse(&course, &excuses, session).await?;
+        }
         criteria::apply(&criteria, &base_request.reason, session).await?;
     }
     let value = json!({
@@ -135,7 +139,8 @@ async fn change_grades(
             let student = row.student.clone().unwrap_or_default();
             let who = if student.username.is_empty() { student.name } else { student.username };
             let line = if row.line == 0 { String::new() } else { row.line.to_string() };
-            vec![line, who, row.assignment_slug.clone(), points(row.before), points(row.after), row.kept.clone()]
+            let note = if row.excused && row.after.is_some() { EXCUSED_NOTE } else { &row.kept };
+            vec![line, who, row.assignment_slug.clone(), points(row.before), points(row.after), note.into()]
         });
         let already_excused = excuses.iter().map(|it| {
             let line = it.line.to_string();

@@ -10,6 +10,9 @@ use serde_json::json;
 use super::{curve, final_grades, rubric, rule_change, submission, team_work};
 use crate::cli::GradeCommand;
 
+/// The note beside a new score of an excused student.
+pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
+
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
         GradeCommand::Bulk(command) => curve::run(command, session).await,
@@ -162,7 +165,16 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
     let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
-    format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}")
+    format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
+}
+
+/// Returns the sentences to add if a new score doesn't count.
+pub fn excused_warning(grade: &v1::Grade) -> &'static str {
+    if grade.excused {
+        " The student is excused, so it doesn't count. To count it, use `extend set --excused false`."
+    } else {
+        ""
+    }
 }
 
 async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
@@ -190,6 +202,12 @@ mod tests {
             "ada: 25 of 20 (hidden until you post it). This is above the maximum."
         );
         assert_eq!(describe_grade("ada", &grade(200_000)), "ada: 20 of 20 (hidden until you post it).");
+    }
+
+    #[test]
+    fn says_that_excused_score_does_not_count() {
+        let grade = v1::Grade { excused: true, ..v1::Grade::default() };
+        assert!(describe_grade("ada", &grade).contains("is excused, so it doesn't count"));
     }
 
     #[test]

@@ -17,6 +17,9 @@ use super::{gradebook, overrides, registrar};
 /// The feature level from which the server can import scores before late deductions.
 const BEFORE_DEDUCTIONS_LEVEL: u32 = 11;
 
+/// The feature level from which excuses are part of a bulk change.
+const BULK_EXCUSES_LEVEL: u32 = 11;
+
 /// The changes that a grade file asks for.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct GradeImport {
@@ -113,7 +116,17 @@ fn drop_rows(csv: &mut Vec<u8>, rows: &[BadRow], file: &str) -> Vec<Note> {
     notes
 }
 
-/// Excuses the students that a grade file marks as excused.
+/// Makes a file's excuses part of its bulk change, if the server can undo them with it.
+pub async fn add_excuses(request: &mut v1::ChangeGradesRequest, excuses: &[Excuse], session: &Session) -> Result<()> {
+    if !excuses.is_empty() && session.has_feature_level(BULK_EXCUSES_LEVEL).await? {
+        let work = |it: &Excuse| v1::ExcusedWork { assignment: it.slug.clone(), user: it.user_id.clone() };
+        request.excuses = excuses.iter().map(work).collect();
+        request.what.get_or_insert(What::Csv(Vec::new()));
+    }
+    Ok(())
+}
+
+/// Excuses students one by one, on a server that is too old for [`add_excuses`].
 pub async fn excuse(course: &str, excuses: &[Excuse], session: &Session) -> Result<()> {
     let mut students: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for it in excuses {

@@ -1,10 +1,10 @@
 //! Handles students who join a course after some work was due. The staff member who adds such students gets a warning,
 //! and can excuse them from that work with `roster excuse`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::{Error, Result, Session, pages, text};
+use lectern_cli::{Error, Result, Session, output, pages, text};
 use lectern_client::Code;
 use lectern_proto::v1;
 use lectern_sis::Note;
@@ -15,6 +15,9 @@ use super::{gradebook, overrides};
 
 /// The maximum number of students to name in the suggested `roster excuse` command.
 const MAX_NAMES_SHOWN: usize = 5;
+
+/// The feature level from which the server says who was away, by their own dates.
+const AWAY_LEVEL: u32 = 11;
 
 /// The students to excuse, keyed by assignment slug.
 type Excused = BTreeMap<String, Vec<v1::PersonRef>>;
@@ -43,6 +46,19 @@ pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Sess
     Ok(Some(Note { file: course.into(), message, ..Note::default() }))
 }
 
+/// Warns if a student who has just changed sections has neither section's assignment.
+pub async fn warn_after_move(request: v1::GetStudentRequest, session: &Session) {
+    // Ignore read errors, because the student has already moved.
+    let book = session.call(request.clone()).await.ok().and_then(|it| it.gradebook).unwrap_or_default();
+    let v1::GetStudentRequest { course, user } = request;
+    for slug in book.rows.iter().flat_map(|row| &row.skipped_by_move) {
+        output::note(&format!(
+            "{user} no longer has {slug}, and the new section's work is over. To keep it: extend set {course}/{slug} \
+             --student {user} --by 1m"
+        ));
+    }
+}
+
 /// When a course's published assignments were over.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Deadlines {
@@ -50,6 +66,8 @@ pub struct Deadlines {
     due: BTreeMap<String, i64>,
     /// For meetings without a due date, when attendance was first taken, by slug and section.
     met: BTreeMap<String, BTreeMap<String, i64>>,
+    /// The meetings that students missed by being away or changing sections, as slugs and user ids.
+    away: BTreeSet<(String, String)>,
 }
 
 impl Deadlines {
@@ -65,20 +83,26 @@ impl Deadlines {
             let is_meeting =
                 settings.submission_types().all(|kind| kind == v1::SubmissionType::None) && !assignment.has_rubric;
             if let Some(due_at_ms) = settings.due_at_ms {
-                deadlines.due.insert(assignment.slug, due_at_ms);
-            } else if is_meeting && assignment.counts.is_some_and(|counts| counts.graded > 0) {
+                deadlines.due.insert(assignment.slug.clone(), due_at_ms);
+            }
+            if is_meeting && !assignment.names_hidden && assignment.counts.is_some_and(|counts| counts.graded > 0) {
                 let rows = attendance(course, &assignment.slug, session).await?;
-                deadlines.met.insert(assignment.slug, meeting_times(rows));
+                let away = rows.iter().filter(|row| row.away).filter_map(|row| row.student.as_ref());
+                deadlines.away.extend(away.map(|student| (assignment.slug.clone(), student.user_id.clone())));
+                if settings.due_at_ms.is_none() {
+                    deadlines.met.insert(assignment.slug, meeting_times(rows));
+                }
             }
         }
         Ok(deadlines)
     }
 
-    /// Returns true if a meeting without a due date took place in the student's section before the student joined.
+    /// Returns true if a meeting took place in the student's section before the student joined it, or returned.
     pub fn met_before(&self, slug: &str, student: &v1::Enrollment) -> bool {
         let sections = std::iter::once(&student.section).chain(&student.more_sections);
         let last = sections.filter_map(|section| self.met.get(slug)?.get(section)).max();
         last.is_some_and(|at_ms| *at_ms < student.created_at_ms)
+            || student.person.as_ref().is_some_and(|it| self.away.contains(&(slug.into(), it.user_id.clone())))
     }
 
     fn earliest(&self) -> impl Iterator<Item = (i64, &str)> {
@@ -118,7 +142,7 @@ fn meeting_times(rows: Vec<v1::AttendanceRow>) -> BTreeMap<String, i64> {
     times
 }
 
-/// Excuses students from assignments that were due before the students joined. An empty `users` means all students.
+/// Excuses students from assignments that were due while they were not enrolled. An empty `users` means all students.
 /// Work that was already submitted or graded still counts.
 pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session: &Session) -> Result<()> {
     let excused = find_missed_work(course, users, session).await?;
@@ -158,6 +182,7 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
             return Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("{course} has no student `{user}`")));
         }
     }
+    let knows_absences = session.has_feature_level(AWAY_LEVEL).await?;
     let mut excused = Excused::new();
     for row in &book.rows {
         let Some(student) = &row.student else { continue };
@@ -168,9 +193,10 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
         }
         for (column, cell) in book.columns.iter().zip(&row.cells) {
             let due_before_joining =
-                deadlines.due.get(&column.slug).is_some_and(|due_at_ms| *due_at_ms < member.created_at_ms)
-                    || deadlines.met_before(&column.slug, member);
-            if due_before_joining && cell.attempts == 0 && cell.score.is_none() && !cell.excused {
+                deadlines.due.get(&column.slug).is_some_and(|due_at_ms| *due_at_ms < member.created_at_ms);
+            let was_away =
+                cell.away || (due_before_joining && !knows_absences) || deadlines.met_before(&column.slug, member);
+            if was_away && cell.attempts == 0 && cell.score.is_none() && !cell.excused {
                 excused.entry(column.slug.clone()).or_default().push(student.clone());
             }
         }

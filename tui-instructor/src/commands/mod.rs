@@ -23,7 +23,7 @@ mod extension;
 pub mod fill;
 pub mod final_grades;
 pub mod formulas;
-mod grade;
+pub mod grade;
 pub mod grade_file;
 pub mod gradebook;
 mod grader;

@@ -95,9 +95,11 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             let mut sections = section.into_iter();
             let (section, more_sections) = (sections.next(), sections.collect());
             let (course, reason) = (course.to_string(), reason.reason);
+            let student = v1::GetStudentRequest { course: course.clone(), user: user.clone() };
             let request =
                 v1::UpdateEnrollmentRequest { course, user, reason, section, more_sections, ..empty_update() };
             let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+            latecomers::warn_after_move(student, session).await;
             let enrollment = response.enrollment.unwrap_or_default();
             session.show(json::enrollment(&enrollment), || {
                 let name = enrollment.person.as_ref().map_or("", |person| &person.name);

@@ -144,7 +144,10 @@ pub async fn mark(args: MarkArgs, session: &Session) -> Result<()> {
             lines.push(format!("No score yet: {unscored}."));
         }
         lines.push(match &response.grade {
-            Some(grade) => format!("{user}: {} of {}.", text::points(grade.score), text::points(grade.points_possible)),
+            Some(grade) => {
+                format!("{user}: {} of {}.", text::points(grade.score), text::points(grade.points_possible))
+                    + super::grade::excused_warning(grade)
+            }
             None if marking.of_answers => format!("{user} gets a grade when every written answer has a score."),
             None => format!("{user} gets a grade when every criterion has a score."),
         });

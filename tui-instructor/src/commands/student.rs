@@ -73,7 +73,8 @@ impl StudentReport {
     pub fn missed_before_joining(&self) -> Vec<&StudentWork> {
         let is_missed = |work: &&StudentWork| {
             let cell = &work.cell;
-            (work.dates.due_at_ms.is_some_and(|due| due < self.enrollment.created_at_ms)
+            (cell.away
+                || work.dates.due_at_ms.is_some_and(|due| due < self.enrollment.created_at_ms)
                 || self.deadlines.met_before(&work.column.slug, &self.enrollment))
                 && cell.attempts == 0
                 && cell.score.is_none()

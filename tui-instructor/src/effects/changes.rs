@@ -206,6 +206,7 @@ macro_rules! changes {
                 }
                 Change::ImportGrades { request, excuses, criteria } => {
                     let (course, reason) = (request.course.clone(), request.reason.clone());
+                    let excuses = if request.excuses.is_empty() { excuses } else { Vec::new() };
                     let mut changed = match request.what {
                         Some(_) => call_with_key(session, key, request, reply).await?,
                         None => v1::ChangeGradesResponse::default(),

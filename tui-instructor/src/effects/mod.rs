@@ -149,7 +149,7 @@ pub struct QuizResults {
 }
 
 /// The input of an import or other bulk change, which is previewed before it is applied.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum ImportFiles {
     /// A course roster.
     Roster {

@@ -17,6 +17,7 @@ use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, Quiz
 use crate::commands::checker::{self, RerunStatus};
 use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::fill::{self, FilledExport};
+use crate::commands::grade::EXCUSED_NOTE;
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
@@ -648,6 +649,7 @@ async fn preview_grades(
         let read = check_auth(read, reply).await?;
         (request.what, excuses, notes, criteria) = (read.what, read.excuses, read.notes, read.criteria);
     }
+    check_auth(grade_file::add_excuses(&mut request, &excuses, session).await, reply).await?;
     let mut answer = match &request.what {
         Some(_) => call(session, request.clone(), reply).await?,
         None => v1::ChangeGradesResponse::default(),
@@ -722,6 +724,7 @@ fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
         (_, None) => (v1::ImportAction::Delete, format!("{before} is removed")),
         _ => (v1::ImportAction::Update, format!("{before} becomes {after}")),
     };
+    let message = if change.excused && change.after.is_some() { format!("{message}; {EXCUSED_NOTE}") } else { message };
     let subject = format!("{} {}", student.name, change.assignment_slug);
     v1::ImportRow { line: change.line, action: action.into(), subject, message }
 }

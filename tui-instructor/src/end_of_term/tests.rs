@@ -37,7 +37,11 @@ fn report_warns_of_ungraded_or_unposted_work() {
         (Cell { posted: false, ..posted() }, "1 hidden"),
     ] {
         assert_eq!(summary(&book(cell)), format!("Not graded or not posted yet: exam ({expected})."));
-        assert_eq!(summary(&book(Cell { excused: true, ..cell })), "", "excused, {expected}");
+        assert_eq!(
+            summary(&book(Cell { excused: true, score: cell.score.and(Some(0)), ..cell })),
+            "",
+            "excused, {expected}"
+        );
     }
     assert_eq!(summary(&book(posted())), "");
 }
@@ -145,5 +149,20 @@ fn report_lists_excuses_corrections_and_rules_that_do_not_fit() {
     let expected = "Check the grading rules: exams (no work). \
                     Excused, but the formulas don't make up for it: ada (essay). \
                     Corrected by the upgrade to version 0.4: bob (70.00 A to 70.00 C).";
+    assert_eq!(summary(&book), expected);
+}
+
+#[test]
+fn report_lists_moves_absences_and_scores_that_do_not_count() {
+    let mut book = book(Cell { away: true, missing: true, ..Cell::default() });
+    book.rows[0].skipped_by_move = vec!["mid-b".into()];
+    book.rows[1].cells[0].excused = true;
+    book.columns[0].points_possible = 0;
+    let settings = Some(v1::AssignmentGroupSettings { weight: 500, ..Default::default() });
+    book.groups = vec![v1::AssignmentGroup { group_id: "labs".into(), settings, ..Default::default() }];
+    let expected = "Changed sections, and got neither section's work: ada (mid-b). \
+                    Not enrolled at the time, and counted as 0: ada (exam). \
+                    Excused, so the score doesn't count: bob (exam). \
+                    Not counted in the grade: exam (in no group).";
     assert_eq!(summary(&book), expected);
 }

@@ -33,6 +33,21 @@ pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
         ("rules", "Check the grading rules", sources.book.rule_warnings.iter().map(|it| text::clean(it)).collect()),
         ("unmet_excuses", "Excused, but the formulas don't make up for it", students(sources.book, unmet_excuses)),
         ("corrected", "Corrected by the upgrade to version 0.4", students(sources.book, |row| row.correction.clone())),
+        (
+            "skipped_by_move",
+            "Changed sections, and got neither section's work",
+            students(sources.book, |row| row.skipped_by_move.join(", ")),
+        ),
+        (
+            "away",
+            "Not enrolled at the time, and counted as 0",
+            cells(sources.book, |it| it.away && it.score.is_none() && !it.excused && !it.hidden),
+        ),
+        (
+            "excused_scores",
+            "Excused, so the score doesn't count",
+            cells(sources.book, |it| it.excused && it.score > Some(0)),
+        ),
         ("open_extensions", "Open extensions", open_extensions(sources)),
         ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
         ("not_due", "Not due yet, and counted as 0", not_due(sources)),
@@ -62,9 +77,17 @@ fn username(row: &v1::GradebookRow) -> &str {
 }
 
 /// Lists the students about whom `detail` has something to say.
-fn students(book: &v1::GetGradebookResponse, detail: fn(&v1::GradebookRow) -> String) -> Vec<String> {
+fn students(book: &v1::GetGradebookResponse, detail: impl Fn(&v1::GradebookRow) -> String) -> Vec<String> {
     let details = book.rows.iter().map(|row| (row, detail(row))).filter(|(_, detail)| !detail.is_empty());
     details.map(|(row, detail)| format!("{} ({})", username(row), text::clean(&detail))).collect()
+}
+
+/// Lists the students who have matching cells, with those assignments.
+fn cells(book: &v1::GetGradebookResponse, matches: fn(&v1::GradebookCell) -> bool) -> Vec<String> {
+    students(book, |row| {
+        let matching = book.columns.iter().zip(&row.cells).filter(|(_, cell)| matches(cell));
+        matching.map(|(column, _)| &*column.slug).collect::<Vec<_>>().join(", ")
+    })
 }
 
 fn unmet_excuses(row: &v1::GradebookRow) -> String {
@@ -161,7 +184,12 @@ fn unweighted(
 }
 
 fn not_counted(sources: &Sources<'_>) -> Vec<String> {
-    let unweighted = unweighted(sources.book).filter(|(column, _)| column.points_possible > 0);
+    let has_extra_credit = |column: &v1::GradebookColumn| {
+        let index = sources.book.columns.iter().position(|it| it.slug == column.slug);
+        sources.book.rows.iter().filter_map(|row| row.cells.get(index?)).any(|cell| cell.score > Some(0))
+    };
+    let unweighted =
+        unweighted(sources.book).filter(|(column, _)| column.points_possible > 0 || has_extra_credit(column));
     let unweighted = unweighted.map(|(column, group)| match group {
         Some(group) => format!("{} (group {} has no weight)", column.slug, group.slug),
         None => format!("{} (in no group)", column.slug),

@@ -10,7 +10,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::Ledger;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{dates, effective_attempt, file, lateness, marking, submission};
+use crate::records::{anonymous, audience, dates, effective_attempt, extension, file, lateness, marking, submission};
 use crate::store::keys::{key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -78,10 +78,21 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         by_checker: is_by_checker(record),
         late_waived: record.late_waived,
         own: record.own,
+        excused: is_excused(store, assignment, &record.user_id)?,
         frozen: record.frozen.is_some(),
         feedback_files: file::file_refs(store, &record.feedback_file_ids)?,
         ..marking::of_grade(store, assignment, record)?
     })
+}
+
+/// Returns true if a grader must be told that a score doesn't count, because the student or their section is excused.
+/// That would identify anonymous work, so it is false there.
+pub(crate) fn is_excused(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<bool> {
+    Ok(assignment.overrides > 0
+        && !anonymous::is_active(assignment)
+        && levels::has_score_causes(store)?
+        && (extension::of_student(store, assignment, user_id)?.excused
+            || audience::status_of(store, assignment, user_id)? == audience::Status::Excused))
 }
 
 /// Returns the id of the user who last changed a grade, including through a bulk change. Empty if the grade was set

@@ -40,6 +40,7 @@ pub(crate) mod mail;
 mod make_ups;
 pub(crate) mod marking;
 pub mod mastery;
+pub(crate) mod missed_work;
 pub(crate) mod origin;
 pub(crate) mod outline;
 pub(crate) mod policy;

@@ -103,7 +103,12 @@ pub fn to_proto(
         None => None,
     };
     Ok(v1::Submission {
-        late_days: late_days_used(view.store, assignment, &record)?,
+        // Staff could compare the late days with the students' balances.
+        late_days: if is_anonymous && levels::has_score_causes(view.store)? {
+            0
+        } else {
+            late_days_used(view.store, assignment, &record)?
+        },
         by_staff,
         team: anonymous::team(view, access, assignment, user_id, Some(&record))?,
         submitter: Some(anonymous::person(view, assignment, user_id)?),

@@ -263,8 +263,8 @@ pub(crate) fn co_authors(store: &dyn Store, assignment_id: &str, user_id: &str) 
 ///
 /// A member is included if all of these hold:
 /// - They have no individual grade.
-/// - They are visible to the grader. If they have left the course, they took part in the attempt, already have
-///   its grade, or left after the due date.
+/// - Below feature level 11, they are visible to the grader.
+/// - If they have left the course, they took part in the attempt, already have its grade, or left after the due date.
 /// - Their current grade is for this attempt, or the same submission counts for both students.
 pub(crate) fn graded_with(
     store: &dyn Store,
@@ -284,7 +284,7 @@ pub(crate) fn graded_with(
         if !has_own
             && graded
             && (is_for_attempt || same_submission_counts(store, assignment_id, user_id, &other)?)
-            && access.sees_user(store, &other)?
+            && (store.feature_level()? >= levels::REACH || access.sees_user(store, &other)?)
         {
             members.push(other);
         }

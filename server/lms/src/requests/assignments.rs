@@ -39,7 +39,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, limits, validate};
 
 /// Creates an assignment, which can be published or unpublished.
 pub(crate) fn create_assignment(
@@ -81,6 +81,17 @@ pub(crate) fn create_assignment(
         ..AssignmentRecord::default()
     };
     record_publish_time(tx, None, &mut assignment);
+    if !access.is_instructor() && tx.context.feature_level >= levels::REACH {
+        // New points change everybody's course grade, so instructors must be able to see who added them.
+        let entry = audit::Entry {
+            course_id,
+            action: "assignment.create",
+            subject: &format!("{}/{}", access.course.slug, assignment.slug),
+            after: &points::format(assignment::points_possible(&assignment)),
+            ..audit::Entry::default()
+        };
+        audit::write(tx, entry);
+    }
     tx.put_raw(tables::AssignmentsBySlug, slug_key, assignment.assignment_id.clone().into_bytes());
     put(tx, &assignment, assignment::is_published(&assignment))?;
     missing::schedule_sweep(tx, &assignment, due_of(&assignment))?;

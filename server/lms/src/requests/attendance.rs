@@ -16,6 +16,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
+use crate::records::missed_work::MeetingTimes;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, audience, dates, effective_attempt, extension, grade, late_terms};
 use crate::rules::checks::scores;
@@ -39,6 +40,7 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
     let assignment = open_meeting(view.store, &access, &request.assignment)?;
     let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
     let has_guests = admits_guests(view.store, &access, &assignment)?;
+    let times = MeetingTimes::read(view.store, &assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let prefix = key1(&access.course.course_id);
     let rows = (Table::Enrollments, &*prefix, Order::Ascending);
@@ -51,7 +53,11 @@ pub fn list_attendance(view: &View<'_>, request: &v1::ListAttendanceRequest) -> 
         let is_listed = (access.sees(&student) || (has_guests && host.is_some_and(|id| assists_in(&access, id))))
             && section_id.as_deref().is_none_or(|id| sections::contains(&student, id) || host == Some(id))
             && audience::includes(view.store, &assignment, &student.user_id)?;
-        is_listed.then(|| row(view.store, &assignment, &student)).transpose()
+        if !is_listed {
+            return Ok(None);
+        }
+        let away = grade.is_none() && times.was_away(view.store, &assignment, &student)?;
+        Ok(Some(v1::AttendanceRow { away, ..row(view.store, &assignment, &student)? }))
     })?;
     Ok(v1::ListAttendanceResponse {
         rows,
@@ -284,6 +290,7 @@ fn row(store: &dyn Store, assignment: &AssignmentRecord, student: &EnrollmentRec
         by_code: mark.is_some_and(|mark| mark.by_code),
         guest_in: host.map(|id| sections::name(store, &student.course_id, id)).transpose()?.unwrap_or_default(),
         excused: extension::in_effect(store, assignment, &student.user_id)?.excused,
+        away: false,
     })
 }
 

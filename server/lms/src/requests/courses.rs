@@ -23,7 +23,7 @@ use crate::requests::{enrollments, zone_change};
 use crate::rules::audit::{self, Entry};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
-use crate::rules::{deadline_sweep, missing, preview, purge, retention, settle, usage};
+use crate::rules::{deadline_sweep, formulas, missing, preview, purge, retention, settle, usage};
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -130,6 +130,9 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
     let mut course = before.clone();
     update_details(tx.store, &mut course, request)?;
     update_limits(&mut course, request, access.admin)?;
+    if !request.bind_formulas_like.is_empty() {
+        formulas::bind_like(tx, &access, &request.bind_formulas_like)?;
+    }
     let changes_more_than_its_state = course != before;
     if request.state.is_some() {
         let wanted = request.state();

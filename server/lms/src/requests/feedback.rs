@@ -11,11 +11,11 @@ use lectern_proto::v1::{self, FileDeclaration, FileRef};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::section_view::SectionView;
-use crate::records::{anonymous, file, grade, team};
+use crate::records::{anonymous, file, grade};
 use crate::requests::{grades, uploads};
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
-use crate::rules::{preview, settle, stored_files};
+use crate::rules::{preview, settle, stored_files, team_files};
 use crate::store::keys::key1;
 use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
 use crate::store::tables::{self, Table};
@@ -131,7 +131,8 @@ fn apply_row(
         Some(grade::to_proto(tx.store, assignment, &saved)?)
     } else {
         let after = grades::set_grade(tx, &grade)?.grade;
-        let is_shared = keeps_origin && share_if_equal(tx, assignment, &student.user_id)?;
+        let is_shared = team_files::follows_team(tx.store, assignment, record.as_ref())?
+            && share_if_equal(tx, assignment, &student.user_id)?;
         after.map(|after| v1::Grade { own: after.own && !is_shared, ..after })
     };
     if let Some(after) = after.as_mut().filter(|_| !keeps_files) {
@@ -143,24 +144,12 @@ fn apply_row(
     Ok(v1::FeedbackChange { student: Some(shown), before, after, changed: true })
 }
 
-/// Makes a student's new grade the team's grade if all members now have the same score, so that a regrade reaches them
-/// all. Returns true if it did.
+/// Makes a student's new grade the team's grade, unless a teammate has another score. Returns true if it did.
 fn share_if_equal(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<bool> {
-    let assignment_id = &assignment.assignment_id;
-    let Some(own) = grade::grade(tx.store, assignment_id, user_id)? else { return Ok(false) };
-    let mut grades = Vec::new();
-    for other in team::co_submitters(tx.store, assignment_id, user_id, own.attempt)? {
-        match grade::grade(tx.store, assignment_id, &other)? {
-            Some(theirs) if (theirs.attempt, theirs.entered_score) == (own.attempt, own.entered_score) => {
-                grades.push(theirs);
-            }
-            _ => return Ok(false),
-        }
-    }
-    for before in grades.iter().chain([&own]).filter(|it| it.own && it.grader_user_id == own.grader_user_id) {
-        settle::put_grade(tx, assignment, Some(before), &GradeRecord { own: false, ..before.clone() }, Cause::Details)?;
-    }
-    Ok(true)
+    let Some(given) = grade::grade(tx.store, &assignment.assignment_id, user_id)? else { return Ok(false) };
+    settle::put_grade(tx, assignment, Some(&given), &GradeRecord { from_file: true, ..given.clone() }, Cause::Details)?;
+    team_files::regroup(tx, assignment, user_id)?;
+    Ok(grade::grade(tx.store, &assignment.assignment_id, user_id)?.is_some_and(|it| !it.own))
 }
 
 /// Returns true if both lists have the same file names and digests, in any order.

@@ -42,7 +42,9 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::audience;
 use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};
-use crate::records::{anonymous, assignment_counts, extension, final_grade, recalculation, submission};
+use crate::records::{
+    absence, anonymous, assignment_counts, extension, final_grade, missed_work, recalculation, submission,
+};
 use crate::store::hex::from_hex;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -258,6 +260,7 @@ impl<'a> Gradebook<'a> {
             if anonymous::is_active(assignment) {
                 cells.push(GradebookCell {
                     hidden: true,
+                    away: self.was_away_when_due(column, assignment, enrollment)?,
                     excused: cell.excused,
                     not_assigned,
                     ..GradebookCell::default()
@@ -278,6 +281,9 @@ impl<'a> Gradebook<'a> {
                 dropped_in_final: totals.dropped_in_final[index],
                 hidden: false,
                 frozen: cell.frozen,
+                away: cell.attempts == 0
+                    && (self.was_away_when_due(column, assignment, enrollment)?
+                        || missed_work::team_submitted_without(store, assignment, enrollment)?),
                 not_assigned,
             });
         }
@@ -302,6 +308,7 @@ impl<'a> Gradebook<'a> {
             correction,
             is_final: open.not_due.is_empty() || self.access.course.state() == v1::CourseState::Completed,
             not_due: open.not_due,
+            skipped_by_move: missed_work::skipped_by_move(store, &self.ledger.assignments, enrollment, &row)?,
             open_extensions: open.extensions,
         })
     }
@@ -340,6 +347,20 @@ impl<'a> Gradebook<'a> {
             return Ok(false);
         }
         Ok(self.dates(column, assignment, enrollment)?.is_missing(settings, self.view.now_ms))
+    }
+
+    fn was_away_when_due(
+        &self,
+        column: &Column,
+        assignment: &AssignmentRecord,
+        student: &EnrollmentRecord,
+    ) -> Result<bool> {
+        let due_ms = if column.overrides.is_empty() {
+            column.dates.due_at_ms
+        } else {
+            self.dates(column, assignment, student)?.due_at_ms
+        };
+        Ok(due_ms.is_some_and(|due_ms| absence::was_surely_away(student, due_ms)))
     }
 
     /// Returns a student's dates for an assignment. Reads from the store only if an extension may apply.

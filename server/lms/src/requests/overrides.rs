@@ -47,7 +47,7 @@ pub(super) fn save_override(
     request: &v1::SetOverrideRequest,
 ) -> Result<v1::SetOverrideResponse> {
     let reason = validate::optional_line("reason", &request.reason)?;
-    let mut assignment = assignment::open(&*tx.store, access, &request.assignment)?;
+    let assignment = assignment::open(&*tx.store, access, &request.assignment)?;
     let target = Target::from_request(&*tx.store, access, request)?;
     let key = key2(&assignment.assignment_id, target.id());
     let before = tx.store.record(tables::Overrides, &key)?;
@@ -58,6 +58,34 @@ pub(super) fn save_override(
         return refuse(because::sections_are_not_excused());
     }
     validate_settings(&assignment, &settings)?;
+    write(tx, access, assignment, &target, settings, &reason)
+}
+
+/// Begins or ends the excuse of a student, who may have left the course. Keeps the rest of their override.
+pub(super) fn set_excused(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    assignment_id: &str,
+    student: PersonRef,
+    excused: bool,
+    reason: &str,
+) -> Result<()> {
+    let assignment = assignment::open(&*tx.store, access, assignment_id)?;
+    let before = tx.store.record(tables::Overrides, &key2(assignment_id, &student.user_id))?;
+    let settings = OverrideSettings { excused, ..before.and_then(|it| it.settings).unwrap_or_default() };
+    write(tx, access, assignment, &Target::Student(student), settings, reason).map(drop)
+}
+
+fn write(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    mut assignment: AssignmentRecord,
+    target: &Target,
+    settings: OverrideSettings,
+    reason: &str,
+) -> Result<v1::SetOverrideResponse> {
+    let key = key2(&assignment.assignment_id, target.id());
+    let before = tx.store.record(tables::Overrides, &key)?;
     let is_removal = settings == OverrideSettings::default();
     let dates_of = |it: &OverrideSettings| [it.unlock, it.due, it.lock];
     let old = before.as_ref().and_then(|before| before.settings).unwrap_or_default();
@@ -97,7 +125,7 @@ pub(super) fn save_override(
     }
     let own_due = assignment.settings.as_ref().and_then(|own| own.due_at_ms);
     missing::schedule_sweep(tx, &assignment, overridden_at_ms(settings.due.as_ref()).or(own_due))?;
-    if let Target::Student(student) = &target {
+    if let Target::Student(student) = target {
         gradebook_cells::change(tx, &assignment, &student.user_id, |cell| cell.excused = settings.excused)?;
     } else {
         assignment.excused_section_ids.retain(|id| id != target.id());
@@ -115,7 +143,7 @@ pub(super) fn save_override(
         reason: &reason,
     };
     audit::write(tx, entry);
-    let audience = match &target {
+    let audience = match target {
         // Don't notify students about unpublished assignments.
         _ if !assignment::is_published(&assignment) => Audience::Staff,
         Target::Student(student) => Audience::UserAndStaff(student.user_id.clone()),

@@ -9,11 +9,13 @@ use lectern_grading::formula::{self, ErrorKind};
 use lectern_grading::results::{self, FormulaProblem, Occasion, TableError};
 use lectern_grading::{Percent, points};
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{AssignmentRecord, GradingPolicyRecord};
-use lectern_proto::v1::{AssignmentSettings, GradingPolicy};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, BoundName, BoundPair, BoundPlaces, FormulaBindings, GradingPolicyRecord,
+};
+use lectern_proto::v1::{AssignmentSettings, EventKind, GradingPolicy};
 
 use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
+use crate::access::context::{Audience, Tx};
 use crate::records::outline::StoredOutline;
 use crate::records::{admission, policy};
 use crate::rules::audit;
@@ -121,6 +123,39 @@ pub(crate) fn bind(tx: &mut Tx<'_, '_>, course_id: &str, occasion: Occasion) -> 
         tx.put(tables::GradingPolicies, key1(course_id), &GradingPolicyRecord { bindings: course.bindings, ..record });
     }
     Ok(())
+}
+
+/// Gives the formulas of a copied course the meaning that they have in `original`. Groups and assignments are matched by
+/// their slugs. Does nothing if the formulas differ.
+pub(crate) fn bind_like(tx: &mut Tx<'_, '_>, access: &CourseAccess, original: &str) -> Result<()> {
+    access.require_open()?;
+    let original = CourseAccess::open(&*tx.store, &tx.actor, original)?;
+    original.require_staff()?;
+    let original = StoredOutline::read(&*tx.store, &original.course.course_id)?;
+    let course_id = &access.course.course_id;
+    let copy = StoredOutline::read(&*tx.store, course_id)?;
+    let is_same = original.policy.columns == copy.policy.columns && original.policy.results == copy.policy.results;
+    let Some(bound) = original.bindings.as_ref().filter(|_| is_same) else { return Ok(()) };
+    let id = |id: &String| {
+        if let Some(group) = original.groups.iter().find(|it| it.group_id == *id) {
+            return Some(copy.groups.iter().find(|it| it.slug == group.slug)?.group_id.clone());
+        }
+        let slug = &original.assignments.iter().find(|it| it.assignment_id == *id)?.slug;
+        Some(copy.assignments.iter().find(|it| it.slug == *slug)?.assignment_id.clone())
+    };
+    let name = |it: &BoundName| Some(BoundName { name: it.name.clone(), id: id(&it.id)? });
+    let pair = |it: &BoundPair| Some(BoundPair { first_id: id(&it.first_id)?, second_id: id(&it.second_id)? });
+    let places = |it: &BoundPlaces| Some(BoundPlaces { group_id: id(&it.group_id)?, slugs: it.slugs.clone() });
+    let bindings = Some(FormulaBindings {
+        names: bound.names.iter().filter_map(name).collect(),
+        pairs: bound.pairs.iter().filter_map(pair).collect(),
+        repeated_ids: bound.repeated_ids.iter().filter_map(id).collect(),
+        places: bound.places.iter().filter_map(places).collect(),
+    });
+    let record = policy::read(&*tx.store, course_id)?;
+    tx.put(tables::GradingPolicies, key1(course_id), &GradingPolicyRecord { bindings, ..record });
+    tx.event(EventKind::Grading, course_id, course_id, Audience::Course);
+    bind(tx, course_id, Occasion::OtherChange)
 }
 
 /// Writes an audit entry for each column that changed, and one if the result table changed.

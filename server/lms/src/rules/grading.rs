@@ -34,7 +34,8 @@ pub(crate) fn set_one_grade(
     if let Some(before) = before.as_ref().filter(|before| feedback::is_alone(tx, before, request)) {
         let feedback = Feedback { course: &access.course, assignment, student, text: &request.feedback, reason };
         counts::set_needs_grading(tx, assignment, &student.user_id, attempt != effective.counted.attempt)?;
-        return feedback.save(tx, &GradeRecord { own: request.only_this_student, ..before.clone() });
+        let from_file = before.from_file && before.own == request.only_this_student;
+        return feedback.save(tx, &GradeRecord { own: request.only_this_student, from_file, ..before.clone() });
     }
     let by_rubric = marking::apply_total_score(tx, assignment, &student.user_id, attempt, request)?;
     let given = NewGrade {
@@ -191,6 +192,7 @@ fn build_record(
         typed_total: !new_grade.cause.is_person()
             && before.is_some_and(|it| it.typed_total && it.attempt == new_grade.attempt),
         own: new_grade.is_individual,
+        from_file: original.is_some_and(|before| before.from_file),
         member_user_ids: team::members_for_grade(
             &*tx.store,
             &assignment.assignment_id,

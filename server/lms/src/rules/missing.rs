@@ -15,7 +15,7 @@ use crate::access::context::{Tx, View};
 use crate::access::enrollment;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::attempt;
-use crate::records::{absence, anonymous, assignment, grade, policy, submission, team};
+use crate::records::{absence, anonymous, assignment, grade, missed_work, policy, submission, team};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
@@ -90,7 +90,7 @@ pub(crate) fn classify(
     Ok(until.map_or(Verdict::Missing, Verdict::RecheckAt))
 }
 
-/// Returns true if the student was not enrolled when the work became overdue.
+/// Returns true if the student was not enrolled when the work became overdue, or when their team submitted it.
 fn was_away_when_due(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -98,7 +98,8 @@ fn was_away_when_due(
     user_id: &str,
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
-    Ok(overdue_at_ms(store, assignment, dates)?.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms)))
+    Ok(overdue_at_ms(store, assignment, dates)?.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms))
+        || missed_work::team_submitted_without(store, assignment, &enrollment)?)
 }
 
 /// Returns true if a student who has a score for missing work must lose it, because the due date has moved to a time

@@ -33,6 +33,7 @@ pub(crate) mod schedule;
 pub(crate) mod settle;
 pub(crate) mod starter_versions;
 pub mod stored_files;
+pub(crate) mod team_files;
 pub(crate) mod team_grades;
 pub(crate) mod team_work;
 pub(crate) mod unknown_fields;

@@ -306,6 +306,7 @@ fn is_within_sections(store: &dyn Store, staff: &CourseAccess, assignment: &Assi
 /// Returns the members of a student's team for an assignment, and everybody with whom the student has submitted it.
 fn teammates(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
     let mut members = team::member_ids(store, assignment_id, user_id)?;
+    members.extend(team::co_submitters(store, assignment_id, user_id, 0)?);
     let prefix = key2(assignment_id, user_id);
     for (_, submission) in
         store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?

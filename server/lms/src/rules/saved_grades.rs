@@ -16,7 +16,7 @@ pub(crate) fn save(tx: &Tx<'_, '_>, before: Option<&GradeRecord>) -> StoreResult
         None => 0,
     };
     let before = before.map(|grade| GradeRecord { feedback: String::new(), ..grade.clone() });
-    Ok(BulkGradeRecord { before, revision: 0, late_days })
+    Ok(BulkGradeRecord { before, late_days, ..BulkGradeRecord::default() })
 }
 
 /// Returns true if nobody has changed the score since the change that saved it.

@@ -254,4 +254,6 @@ mod origin_tests;
 #[cfg(test)]
 mod team_tests;
 #[cfg(test)]
+mod term_tests;
+#[cfg(test)]
 mod tests;

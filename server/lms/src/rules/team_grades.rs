@@ -26,7 +26,7 @@ pub(crate) struct TeamGrade<'a> {
 }
 
 impl TeamGrade<'_> {
-    /// Stores the grades. Returns the student's grade and those of their teammates.
+    /// Stores the grades. Returns the student's grade and those of the teammates whom the grader may see.
     pub(crate) fn set(&self, tx: &mut Tx<'_, '_>, student: &v1::PersonRef) -> Result<(GradeRecord, Vec<GradeRecord>)> {
         let Self { access, assignment, request, reason, .. } = *self;
         let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
@@ -40,7 +40,8 @@ impl TeamGrade<'_> {
         for user_id in team::graded_with(&*tx.store, access, assignment, &student.user_id, record.attempt)? {
             if let Some(request) = self.request_for(tx, &user_id, shared.as_ref())? {
                 let teammate = teammate(&tx.view(), assignment, &user_id)?;
-                others.push(grading::set_one_grade(tx, access, assignment, &teammate, &request, reason)?);
+                let theirs = grading::set_one_grade(tx, access, assignment, &teammate, &request, reason)?;
+                others.extend(access.sees_user(&*tx.store, &user_id)?.then_some(theirs));
             }
         }
         Ok((record, others))

@@ -56,6 +56,7 @@ const ADDITIONS: [&str; 8] = [
 /// Newer fields that an older client can safely omit, each with the reason why that erases nothing.
 const EXEMPT: &[(&str, &str)] = &[
     ("SetCheckerRequest.setup_digest", "describes the uploaded files"),
+    ("ChangeGradesRequest.excuses", "only adds excuses"),
     ("ChooseAttemptRequest.reason", "goes to the audit trail"),
     ("ChooseAttemptRequest.user", "names the student"),
     ("CommentOnLineRequest.cell", "an edit keeps the comment's place"),
@@ -78,6 +79,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("UpdateAssignmentGroupRequest.lower", "an option of the action"),
     ("UpdateAssignmentRequest.forget_starters", "an option of the action"),
     ("UpdateAssignmentRequest.lower", "an option of the action"),
+    ("UpdateCourseRequest.bind_formulas_like", "an option of the action"),
     ("UpdateCourseRequest.keep_times", "an option of the action"),
     ("UpdateCourseRequest.lower", "an option of the action"),
     ("UpdateCourseRequest.with_work", "an option of the action"),

@@ -158,6 +158,8 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
         Body::SignInWithClaims(claims) if !claims.current_token_id.is_empty() => SAME_PERSON,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
+        Body::ChangeGrades(request) if !request.excuses.is_empty() => SCORE_CAUSES,
+        Body::UpdateCourse(request) if !request.bind_formulas_like.is_empty() => BOUND_FORMULAS,
         Body::UpdateCourse(request) if request.keep_times => KEEP_TIMES,
         _ if has_late_rules(body) => LATE_RULES,
         _ if has_audience(body) => AUDIENCES,

@@ -6,6 +6,7 @@ mod absence;
 mod agreement;
 mod bounds;
 mod consent;
+mod detours;
 mod equal_routes;
 mod forecast;
 mod moves;
@@ -159,7 +160,10 @@ impl Check {
 }
 
 pub(crate) fn checks() -> impl Iterator<Item = (Law, &'static Check)> {
-    Law::value_variants().iter().flat_map(|&law| law.checks().iter().map(move |check| (law, check)))
+    Law::value_variants()
+        .iter()
+        .flat_map(|&law| law.checks().iter().map(move |check| (law, check)))
+        .chain(detours::CHECKS.iter().map(|(law, check)| (*law, check)))
 }
 
 pub(crate) fn check(event: &Event<'_>, only: Option<Law>, is_thorough: bool, report: &mut Report) -> Vec<Violation> {

@@ -15,6 +15,7 @@ use super::sheet::Baseline;
 use super::written::{EditedFeedback, FolderFeedback, NOTHING_SAVED, read_feedback};
 use super::{FetchedState, Layout};
 use crate::cli::{FeedbackCommand, UploadFeedbackArgs};
+use crate::commands::grade::EXCUSED_NOTE;
 
 /// The maximum number of students in one call.
 const MAX_BATCH_STUDENTS: usize = 200;
@@ -215,7 +216,7 @@ fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let moved = earlier.map(|earlier| format!("for attempt {} instead of {earlier}", after.attempt));
     let deducted = Some(after.points_deducted).filter(|points| *points != 0);
     let late = deducted.map(|points| format!("{} deducted for lateness", text::points(points)));
-    moved.into_iter().chain(late).collect::<Vec<_>>().join(", ")
+    moved.into_iter().chain(late).chain(after.excused.then(|| EXCUSED_NOTE.into())).collect::<Vec<_>>().join(", ")
 }
 
 fn to_json(change: &v1::FeedbackChange) -> Value {

@@ -6,6 +6,7 @@ use lectern_archive::{Course, Parts, Shift, first_date, normalize};
 use lectern_cli::table::{cut, keep};
 use lectern_cli::{Error, Result, Session, json, text};
 use lectern_client::OnProgress;
+use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::create::{self, CreateOptions, IfExisting, Outcome};
@@ -16,6 +17,9 @@ use super::live::Live;
 use super::{Listener, invalid};
 use crate::cli::CopyCourseArgs;
 use crate::commands::dates;
+
+/// The feature level from which the server stores what formulas refer to.
+const BOUND_FORMULAS_LEVEL: u32 = 11;
 
 /// The options for copying a course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -134,6 +138,15 @@ async fn copy_with_listener(
     let how = create_options(options, &seed, listener);
     let before = create::course(&how, &wanted.course, session).await?;
     let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
+    // With `--add`, the course may have grades that depend on its own bindings.
+    if !options.add && session.has_feature_level(BOUND_FORMULAS_LEVEL).await? {
+        let request = v1::UpdateCourseRequest {
+            course: options.to.clone(),
+            bind_formulas_like: source.course_id.clone(),
+            ..Default::default()
+        };
+        session.call(request).await?;
+    }
     Ok((summary, made))
 }
 

@@ -9,6 +9,7 @@ use lectern_tui_kit::screen::Tone;
 use ratatui::text::Line;
 
 use super::GradingScreen;
+use crate::commands::grade::EXCUSED_NOTE;
 use crate::model::{Model, WorkRef};
 use crate::program::{self, Cx};
 use crate::screens::course_form::zone_of;
@@ -40,6 +41,9 @@ impl GradingScreen {
         work_ref: &WorkRef,
         ctx: &RenderContext,
     ) -> Option<Line<'static>> {
+        if model.grading.grade(work_ref).is_some_and(|grade| grade.excused) {
+            return Some(Line::styled(EXCUSED_NOTE, ctx.theme.warn));
+        }
         if model.grading.is_waived(work_ref) {
             return Some(Line::styled("lateness is waived", ctx.theme.info));
         }
@@ -76,12 +80,17 @@ impl GradingScreen {
         (deducted > 0).then_some(deducted)
     }
 
-    /// Returns the assignment's late rule, if the course's policy is loaded.
+    /// Returns the assignment's late rule, if the course's policy is loaded and the deduction can be estimated.
     fn late_rule(&self, model: &Model) -> Option<Rule> {
         let grading = model.cache.policies.get(&self.hw.course)?;
         let policy = grading.policy.as_ref()?;
         let assignments = model.cache.assignments.get(&self.hw.course).map(Vec::as_slice).unwrap_or_default();
         let settings = assignments.iter().find(|it| it.slug == self.hw.assignment).and_then(|it| it.settings.as_ref());
+        let hides_names = assignments.iter().any(|it| it.slug == self.hw.assignment && it.names_hidden);
+        if hides_names && (policy.late_days > 0 || !policy.allowances.is_empty()) {
+            // Anonymous work doesn't show its late days, so an estimate would be too high.
+            return None;
+        }
         let group = grading.groups.iter().find(|group| settings.is_some_and(|it| it.group == group.group_id));
         Some(Rule {
             settings: late_rule::resolve(policy, group.and_then(|group| group.settings.as_ref()), settings),

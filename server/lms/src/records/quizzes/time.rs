@@ -6,7 +6,8 @@ use lectern_proto::v1::{CourseState, KeepScore, OverrideSettings};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::quizzes::quiz;
-use crate::store::{Store, StoreResult};
+use crate::store::keys::key3;
+use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
 /// date, whichever comes first. Extra time and outages postpone the end. A reopened attempt has its own time instead.
@@ -114,6 +115,18 @@ pub(crate) fn dates_for_lateness(
     let (due, _) = dates::configured_due_and_lock(assignment, &overrides);
     let due = due.map(|due| extend_deadline(store, attempt, &overrides, due)).transpose()?;
     Ok(EffectiveDates { due_at_ms: due_with_extra.max(due), ..usual })
+}
+
+/// Returns how long after the original attempt its continuation ended, or 0 if `attempt` continues none. The due date
+/// moves by this much, so that an extension that covers the original covers the continuation too.
+pub(crate) fn continued_for_ms(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<i64> {
+    for number in (1..attempt.attempt).rev().filter(|_| attempt.continuation.is_some()) {
+        let earlier = store.record(tables::QuizAttempts, &key3(&attempt.assignment_id, &attempt.user_id, number))?;
+        if let Some(original) = earlier.filter(|it| it.continuation.is_none()) {
+            return Ok(attempt.completed_at_ms.zip(original.completed_at_ms).map_or(0, |(last, first)| last - first));
+        }
+    }
+    Ok(0)
 }
 
 /// If a deadline falls during an attempt, extends the deadline by the student's extra time. If the attempt has a time

@@ -8,6 +8,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
+use crate::records::missed_work::MeetingTimes;
 use crate::records::{dates, effective_attempt, extension, grade};
 use crate::rules::audit;
 use crate::store::keys::{NO_ID, key1, key2, key3};
@@ -95,6 +96,7 @@ pub(crate) fn close_room_code(
     let section_id = room(&*tx.store, &access, &request.section)?;
     let (course_id, assignment_id) = (&assignment.course_id, &assignment.assignment_id);
     let mut response = v1::CloseRoomCodeResponse::default();
+    let times = MeetingTimes::read(&*tx.store, &assignment)?;
     for (key, code) in all(&*tx.store, &key2(course_id, assignment_id))? {
         if assists_in(&access, &code.section_id) && section_id.as_ref().is_none_or(|id| *id == code.section_id) {
             response.closed += u32::from(is_valid(&*tx.store, &code, tx.now_ms())?);
@@ -112,7 +114,8 @@ pub(crate) fn close_room_code(
             && section_id.as_ref().is_none_or(|id| sections::contains(&student, id))
             && grade::grade(store, assignment_id, user_id)?.is_none()
             && effective_attempt::attempt(store, assignment_id, user_id)? == 0
-            && !extension::in_effect(store, &assignment, user_id)?.excused;
+            && !extension::in_effect(store, &assignment, user_id)?.excused
+            && (tx.context.feature_level < levels::SCORE_CAUSES || !times.was_away(store, &assignment, &student)?);
         if was_expected {
             let mark = CheckInRecord { section_id: section_id.clone().unwrap_or_default(), ..CheckInRecord::default() };
             let grader_id = tx.actor.user_id().to_owned();

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, RowProblem, Words};
-use lectern_proto::v1::PersonRef;
+use lectern_proto::v1::{ChangeGradesRequest, PersonRef};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -22,10 +22,11 @@ use crate::access::enrollment;
 use crate::records::assignment::{self, points_possible};
 use crate::records::audience;
 use crate::records::{account, anonymous, effective_attempt, grade, lateness};
-use crate::requests::bulk::{Change, NewGrade, Plan, check_change_limit, find_assignment};
+use crate::requests::bulk::{Change, NewGrade, Plan, check_change_limit, excuses, find_assignment};
 use crate::requests::sis::{self, Line};
 use crate::requests::sis_users::ok_or_record;
 use crate::rules::settle::{self, Cause};
+use crate::rules::team_files;
 use crate::store::keys::key3;
 use crate::store::refusal::{Result, bad_row};
 use crate::store::words::{self, because, names, rows, trail};
@@ -92,7 +93,27 @@ struct Columns {
     before_deductions: bool,
 }
 
-pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, csv: &[u8]) -> Result<Plan> {
+/// Plans the scores in `csv`, and the request's excuses.
+pub(crate) fn plan(view: &View<'_>, access: CourseAccess, request: &ChangeGradesRequest, csv: &[u8]) -> Result<Plan> {
+    let mut plan = if csv.is_empty() && !request.excuses.is_empty() {
+        Plan::new(access, Vec::new(), "grade.import", Words::default())
+    } else {
+        plan_scores(view, access, &request.assignment, csv)?
+    };
+    excuses::plan(view, &mut plan, &request.excuses)?;
+    let is_changed = |at: usize| plan.changes.iter().any(|change| change.assignment == at);
+    let changed = plan.assignments.iter().enumerate().filter(|(at, _)| is_changed(*at));
+    let mut slugs: Vec<&str> = changed.map(|(_, it)| &*it.slug).collect();
+    for excuse in plan.excuses.values() {
+        if !slugs.contains(&&*excuse.slug) {
+            slugs.push(&excuse.slug);
+        }
+    }
+    plan.description = trail::imported_from_file(&slugs.join(", "));
+    Ok(plan)
+}
+
+fn plan_scores(view: &View<'_>, access: CourseAccess, assignment: &str, csv: &[u8]) -> Result<Plan> {
     let requested = match assignment {
         "" => None,
         name => Some(find_assignment(view.store, &access, name)?),
@@ -133,10 +154,6 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, csv:
     if !reader.problems.is_empty() {
         return Err(sis::bad_rows(reader.problems).into());
     }
-    let is_changed = |at: usize| plan.changes.iter().any(|change| change.assignment == at);
-    let changed = plan.assignments.iter().enumerate().filter(|(at, _)| is_changed(*at));
-    let slugs: Vec<&str> = changed.map(|(_, it)| &*it.slug).collect();
-    plan.description = trail::imported_from_file(&slugs.join(", "));
     Ok(plan)
 }
 
@@ -439,6 +456,8 @@ impl Reader<'_> {
             grader_user_id: String::new(),
             automatic: false,
             frozen,
+            quiz_curve: None,
+            from_file: team_files::follows_team(view.store, assignment, Some(&before))?,
             // A check-in would replace a score that is still marked as an absence, and a 0 doesn't mean present.
             check_in: before.check_in.clone().filter(|mark| (mark.present && score > 0) || !self.has_causes),
             ..before

@@ -9,6 +9,7 @@
 //! grades.
 
 mod effects;
+mod excuses;
 pub(crate) mod import;
 pub(crate) mod rule;
 pub(crate) mod teams;
@@ -33,7 +34,7 @@ use crate::rules::checks::scores;
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::settle::batches;
-use crate::rules::{anonymity, audit, counts, deadline_sweep, saved_grades, settle};
+use crate::rules::{anonymity, audit, counts, deadline_sweep, saved_grades, settle, team_files};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -86,6 +87,7 @@ pub(crate) struct Plan {
     pub(crate) assignments: Vec<AssignmentRecord>,
     pub(crate) changes: Vec<Change>,
     pub(crate) skipped: Vec<SkippedGrade>,
+    excuses: excuses::Excuses,
     pub(crate) unchanged: usize,
     /// The action name for the audit trail, such as `grade.import`.
     pub(crate) action: &'static str,
@@ -110,7 +112,8 @@ pub(crate) fn change_grades(
     require_matches_preview(&*tx.store, &plan, &request.plan)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let (changed, unchanged) = (plan.changes.len(), plan.unchanged);
-    let change_id = if changed == 0 { String::new() } else { apply_plan(tx, plan, &reason)? };
+    let change_id =
+        if changed == 0 && plan.excuses.is_empty() { String::new() } else { apply_plan(tx, plan, &reason)? };
     Ok(v1::ChangeGradesResponse {
         changed: count(changed),
         unchanged: count(unchanged),
@@ -131,7 +134,9 @@ fn preview_plan(
 ) -> Result<v1::ChangeGradesResponse> {
     let plan = plan(view, request)?;
     let mut response = plan.response(view.store, format_reason)?;
+    let excuses = excuses::preview(&plan);
     effects::play(view, plan, &mut response.changes)?;
+    response.changes.extend(excuses);
     Ok(response)
 }
 
@@ -140,7 +145,9 @@ fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
     access.require_staff()?;
     access.require_open()?;
     let mut plan = match &request.what {
-        Some(What::Csv(csv)) => import::plan(view, access, &request.assignment, csv),
+        Some(What::Csv(csv)) => import::plan(view, access, request, csv),
+        None if !request.excuses.is_empty() => import::plan(view, access, request, &[]),
+        Some(_) if !request.excuses.is_empty() => refuse(because::no_grade_change()),
         Some(What::Rule(rule)) => rule::plan(view, access, &request.assignment, rule),
         Some(What::Undo(change_id)) => undo::plan(view, access, change_id),
         None => refuse(because::no_grade_change()),
@@ -161,7 +168,7 @@ fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
 /// Rejects a plan with more than `MAX_CHANGES` changes. An import also runs this check while it is still building the
 /// plan, because the complete plan for millions of cells wouldn't fit in memory.
 fn check_change_limit(plan: &Plan) -> Result<()> {
-    if plan.changes.len() <= MAX_CHANGES {
+    if plan.changes.len() + plan.excuses.len() <= MAX_CHANGES {
         return Ok(());
     }
     refuse(because::too_many_grade_changes(&MAX_CHANGES))
@@ -180,6 +187,7 @@ impl Plan {
             assignments,
             changes: Vec::new(),
             skipped: Vec::new(),
+            excuses: excuses::Excuses::new(),
             unchanged: 0,
             action,
             description,
@@ -193,7 +201,10 @@ impl Plan {
         format_reason: fn(&Words) -> String,
     ) -> StoreResult<v1::ChangeGradesResponse> {
         let slug = |assignment: usize| self.assignments[assignment].slug.clone();
-        let changes = self.changes.iter().map(|change| v1::GradeChange {
+        let is_excused = |it: &Change| grade::is_excused(store, &self.assignments[it.assignment], &it.user_id);
+        let excused: Vec<bool> = self.changes.iter().map(is_excused).collect::<StoreResult<_>>()?;
+        let changes = self.changes.iter().zip(excused).map(|(change, excused)| v1::GradeChange {
+            excused,
             line: change.line,
             student: Some(change.student.clone()),
             assignment_slug: slug(change.assignment),
@@ -208,6 +219,7 @@ impl Plan {
             before: skipped.score,
             after: skipped.score,
             kept: format_reason(&skipped.reason),
+            excused: false,
         });
         Ok(v1::ChangeGradesResponse {
             changes: changes.chain(skipped).collect(),
@@ -282,15 +294,15 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     let change_id = tx.ids.next_id();
     let course_id = plan.access.course.course_id.clone();
     let (prior_event_count, mut to_notify) = (tx.events.len(), Vec::new());
-    let grades = count(plan.changes.len());
+    let grades = count(plan.changes.len() + plan.excuses.len());
     let is_derived = settle::is_active(&*tx.store)?;
     if is_derived {
         queue_recalculation(tx, &plan)?;
     }
-    for change in plan.changes {
+    for change in &plan.changes {
         let assignment = &plan.assignments[change.assignment];
         let saved = saved_grades::save(tx, change.before.as_ref())?;
-        let after = write_grade(tx, assignment, &change)?;
+        let after = write_grade(tx, assignment, change)?;
         if [change.before.as_ref(), after.as_ref()].into_iter().flatten().any(|grade| grade.posted) {
             to_notify.push((assignment.assignment_id.clone(), change.user_id.clone()));
         }
@@ -309,9 +321,13 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         };
         anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     }
+    for change in plan.changes.iter().filter(|_| plan.action != rule::ACTION) {
+        team_files::regroup(tx, &plan.assignments[change.assignment], &change.user_id)?;
+    }
     // Discard the events emitted for the individual grades. Instead, emit one event per student who can see a change,
     // plus a few events for the staff.
     tx.events.truncate(prior_event_count);
+    excuses::apply(tx, &plan.access, plan.excuses, &change_id, reason)?;
     for (assignment_id, user_id) in to_notify {
         tx.event(EventKind::Grade, &course_id, &assignment_id, Audience::User(user_id));
     }
@@ -448,6 +464,13 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
             students.insert(change.user_id.clone());
         }
     }
+    let mut assignment_ids: Vec<String> = plan.assignments.iter().map(|it| it.assignment_id.clone()).collect();
+    for (assignment_id, user_id) in plan.excuses.keys().filter(|_| is_undo) {
+        students.insert(user_id.clone());
+        if !assignment_ids.contains(assignment_id) {
+            assignment_ids.push(assignment_id.clone());
+        }
+    }
     // An undo also takes back the late days that the change passed on to other work. If it removes the grade of a
     // retake, the refund can go to any work.
     let restores_units = is_undo && tx.context.feature_level >= levels::SCORE_CAUSES;
@@ -455,7 +478,7 @@ fn queue_recalculation(tx: &mut Tx<'_, '_>, plan: &Plan) -> StoreResult<()> {
         settle::late_rules_changed(tx, &plan.access.course.course_id, Some(&students))?;
     }
     let job = ScheduledRecalculation {
-        assignment_ids: plan.assignments.iter().map(|assignment| assignment.assignment_id.clone()).collect(),
+        assignment_ids,
         lower: restores_units,
         scores_only: !is_undo,
         ..batches::job(&plan.access.course.course_id)

@@ -12,14 +12,18 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::assignment::points_possible;
 use crate::records::audience;
-use crate::records::{absence, anonymous, grade};
+use crate::records::{absence, anonymous, grade, missed_work};
 use crate::requests::bulk::{Change, NewGrade, Plan, find_assignment};
+use crate::rules::quizzes::curves;
 use crate::rules::settle;
 use crate::rules::settle::Cause;
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
 use crate::store::{StoreExt, levels, limits, paging, tables, validate};
+
+/// The name of a rule in the audit trail.
+pub(super) const ACTION: &str = "grade.adjust";
 
 /// A student that the rule applies to, with their current grade.
 struct Student {
@@ -38,7 +42,7 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule
     check(&assignment, how, rule)?;
     let students = students(view, &access, &assignment, &rule.users, matches!(how, How::ScaleFrom(_)))?;
     let description = words::joined(": ", vec![assignment.slug.to_words(), describe_rule(how, rule)]);
-    let mut plan = Plan::new(access, vec![assignment], "grade.adjust", description);
+    let mut plan = Plan::new(access, vec![assignment], ACTION, description);
     match how {
         How::Missing(score) => score_missing_work(view, &mut plan, students, score)?,
         How::ScaleFrom(former) => scale(view, &mut plan, students, former)?,
@@ -177,7 +181,10 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         // A floor is no adjustment, which would be added to later rubric scores.
         let by_rubric = before.by_rubric && !is_floor;
         let points_deducted = entered_score - score;
-        let grade = GradeRecord { entered_score, points_deducted, automatic, frozen, by_rubric, ..before.clone() };
+        let quiz_curve = curves::after_curve(&assignment, &before, entered_score, curve.max_score)
+            .filter(|_| has_causes && !is_floor);
+        let grade =
+            GradeRecord { entered_score, points_deducted, automatic, frozen, by_rubric, quiz_curve, ..before.clone() };
         add_change(view, plan, user_id, Some(before), grade)?;
     }
     Ok(())
@@ -204,7 +211,7 @@ fn scale(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, former: i64) 
             continue;
         }
         grade::check_score(&assignment, entered_score)?;
-        let mut after = GradeRecord { entered_score, points_deducted: 0, ..before.clone() };
+        let mut after = GradeRecord { entered_score, points_deducted: 0, quiz_curve: None, ..before.clone() };
         if is_late(view, &before)? {
             let priced = settle::derived(view, &plan.access.course, &assignment, after.clone(), Cause::Grader)?;
             after.frozen = priced.as_ref().map_or(before.frozen, |priced| priced.frozen);
@@ -236,7 +243,8 @@ fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, 
             && grade::is_missing(view, &plan.access.course, &assignment, &student.user_id)?;
         let is_missing =
             is_missing && (!student.has_left || absence::left_after_due(view.store, &assignment, &student.user_id)?);
-        if is_missing {
+        let member = enrollment::find(view.store, &assignment.course_id, &student.user_id)?.unwrap_or_default();
+        if is_missing && !missed_work::team_submitted_without(view.store, &assignment, &member)? {
             let grade = GradeRecord { entered_score: score, automatic: true, ..GradeRecord::default() };
             add_change(view, plan, student.user_id, None, grade)?;
         }

@@ -6,13 +6,14 @@
 //! If everyone who submitted together gets the same score, that score remains the team's grade. Grading the team again
 //! then replaces the score for all members. If the scores differ, each score becomes an individual grade, and later
 //! team grades don't change it. The preview lists the team members that the file or rule leaves out.
+//! From feature level 11, `rules/team_files.rs` has the last word on the scores of a file.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{anonymous, grade, team};
-use crate::requests::bulk::{NewGrade, Plan, SkippedGrade};
+use crate::requests::bulk::{NewGrade, Plan, SkippedGrade, rule};
 use crate::store::refusal::Result;
 use crate::store::words::rows;
 
@@ -40,7 +41,11 @@ pub(crate) fn mark_individual_grades(view: &View<'_>, plan: &mut Plan) -> Result
                 continue;
             }
             grade.own = true;
-            if after.is_none() && skipped_teammates.insert((at, other.clone())) {
+            grade.from_file &= plan.action != rule::ACTION;
+            if after.is_none()
+                && plan.access.sees_user(view.store, &other)?
+                && skipped_teammates.insert((at, other.clone()))
+            {
                 plan.skipped.push(SkippedGrade {
                     student: anonymous::person(view, assignment, &other)?,
                     assignment: at,

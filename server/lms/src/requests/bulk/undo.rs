@@ -8,7 +8,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecor
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, grade, lateness};
-use crate::requests::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade};
+use crate::requests::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, excuses};
 use crate::rules::level9::quiz_grade;
 use crate::rules::settle::Cause;
 use crate::rules::{saved_grades, settle};
@@ -37,7 +37,13 @@ pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Re
         let (assignment_id, user_id) = ids.split_at(ID_BYTES);
         // The assignment should always exist, since assignments with grades can't be deleted.
         let Some(assignment) = lookup::assignment(view.store, &course_id, assignment_id)? else { continue };
-        plan_restore(view, &mut plan, assignment, user_id, decode(Table::BulkGrades, &bytes)?)?;
+        let saved: BulkGradeRecord = decode(Table::BulkGrades, &bytes)?;
+        if let Some(was_excused) = saved.was_excused {
+            excuses::plan_one(view, &mut plan, &assignment, user_id, was_excused)?;
+        }
+        if !saved.only_excuse {
+            plan_restore(view, &mut plan, assignment, user_id, saved)?;
+        }
     }
     plan.changes.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
     plan.undoes = Some(record);

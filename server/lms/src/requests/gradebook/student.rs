@@ -17,12 +17,18 @@ pub fn get_student(view: &View<'_>, request: &v1::GetStudentRequest) -> Result<v
     let student = enrollment::require_student(view.store, &book.access, &request.user)?;
     let member = enrollment::find(view.store, &course_id, &student.user_id)?.unwrap_or_default();
     let stored = Row::read(view.store, &course_id, &student.user_id)?;
+    // The days that other work got show how many the anonymous work has taken.
+    let is_withheld = !book.access.is_instructor() && book.ledger.assignments.iter().any(anonymous::is_active);
     let mut dates = Vec::with_capacity(book.columns.len());
     for (column, assignment) in book.columns.iter().zip(&book.ledger.assignments) {
         dates.push(v1::StudentDates {
             due_at_ms: book.dates(column, assignment, &member)?.due_at_ms,
             extension: column.overrides.get(&student.user_id).copied(),
-            late_days: if anonymous::is_active(assignment) { 0 } else { stored.cell(assignment.number).late_days },
+            late_days: if is_withheld || anonymous::is_active(assignment) {
+                0
+            } else {
+                stored.cell(assignment.number).late_days
+            },
         });
     }
     let rows = vec![book.row(&member)?];

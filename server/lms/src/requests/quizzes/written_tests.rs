@@ -180,3 +180,18 @@ fn mean_excludes_ungraded_attempts() {
     assert_eq!((found.attempts, found.waits_for_marking, found.mean), (2, 1, 2 * POINT));
     assert_eq!(found.items.iter().map(|it| (it.answered, it.waits_for_marking)).collect::<Vec<_>>(), [(2, 0), (1, 1)]);
 }
+
+#[test]
+fn curve_stays_when_essay_is_scored_again() {
+    let mut exam = exam(KeepScore::Highest);
+    exam.take("ada", &[chosen(&[2]), typed("Because.")]);
+    mark(&mut exam, 1, &[essay(1, 0)]).unwrap();
+    exam.class.curve("q1", 2);
+    exam.class.curve("q1", 1);
+    for (revision, points, expected) in [(1, 0, 5), (2, 2, 7)] {
+        let grade = mark(&mut exam, 1, &[essay(points, revision)]).unwrap().grade.unwrap();
+        assert_eq!((grade.score, needs_grading(&exam)), (expected * POINT, false));
+    }
+    let cleared = mark(&mut exam, 1, &[MarkChange { clear: true, points: None, ..essay(0, 3) }]).unwrap();
+    assert_eq!((cleared.grade.unwrap().score, needs_grading(&exam)), (7 * POINT, true));
+}

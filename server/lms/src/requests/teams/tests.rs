@@ -594,7 +594,7 @@ fn import_matches_preview() {
 
 /// A TA who is limited to some sections can only grade the members in those sections, and can't edit teams.
 #[test]
-fn ta_limited_to_sections_can_grade_only_visible_members() {
+fn limited_ta_grades_whole_team_but_sees_only_own_members() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
     let change = |user: &str, section: Option<&str>, only: Option<&str>| {
@@ -621,7 +621,7 @@ fn ta_limited_to_sections_can_grade_only_visible_members() {
     };
     let set: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(request)).unwrap();
     assert_eq!(set.also, []);
-    assert_eq!(score(&class, "bob"), None);
+    assert_eq!(score(&class, "bob").unwrap(), score(&class, "ada").unwrap());
 }
 
 /// A team set can't be deleted while an assignment uses it. An assignment can't switch to another set once it has a

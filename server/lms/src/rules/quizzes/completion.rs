@@ -20,7 +20,7 @@ use crate::records::submission::{by_user, text_digest};
 use crate::records::{effective_attempt, grade};
 use crate::rules::level9::quiz_grade;
 use crate::rules::new_attempt::add_attempt;
-use crate::rules::quizzes::{attempt_record, exams, quiz_evidence};
+use crate::rules::quizzes::{attempt_record, curves, exams, quiz_evidence};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, settle, usage};
 use crate::store::refusal::Result;
@@ -125,6 +125,9 @@ fn settle_answers(
         Cause::Grader if grade.attempt != attempt.attempt && !may_lower(quiz, attempt) => Cause::Raise,
         cause => cause,
     };
+    if let Some(curve) = grade.quiz_curve {
+        return curves::rescore(tx, assignment, &grade, curve, cause);
+    }
     if !grade.automatic && cause == Cause::Raise && attempt.score <= grade.entered_score {
         // The person's score for the whole quiz stays, and nothing is left to grade in this attempt.
         counts::set_needs_grading(tx, assignment, user_id, false)?;

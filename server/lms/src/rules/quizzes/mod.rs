@@ -3,6 +3,7 @@
 pub(crate) mod attempt_record;
 pub(crate) mod closing;
 pub(crate) mod completion;
+pub(crate) mod curves;
 pub(crate) mod exams;
 pub(crate) mod learning;
 pub(crate) mod quiz_evidence;

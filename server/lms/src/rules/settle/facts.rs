@@ -17,7 +17,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::checks::{checker, of_attempt, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
-use crate::records::quizzes::{attempt, quiz, written};
+use crate::records::quizzes::{attempt, quiz, time, written};
 use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
@@ -369,6 +369,9 @@ impl<'a> Facts<'a> {
             }
             let submitted = work.attempts.iter_mut().find(|it| it.number == taken.attempt);
             let Some(submitted) = submitted.filter(|_| !attempt::is_in_progress(&taken)) else { continue };
+            if let Some(due_ms) = submitted.due_ms.as_mut().filter(|_| rules.has_causes) {
+                *due_ms += time::continued_for_ms(store, &taken)?;
+            }
             let marking = written::marking(store, &taken)?;
             (submitted.result, submitted.waived) = (Some(Raw::Points(taken.score)), marking.waive_late);
             if marking.overall_revision > 0 || !rules.has_causes {

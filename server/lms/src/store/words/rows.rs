@@ -70,5 +70,7 @@ phrases! {
     moves_between_teams(from, to): "moves from {from} to {to}";
     changed_since(): "changed since then";
     changed_since_by(who): "changed since then by {who}";
+    no_longer_excused(): "no longer excused";
+    excused_again(): "excused again";
     changed_alone(who): "handed in with {who}, who is changed alone";
 }

@@ -1,0 +1,61 @@
+//! Decides whether a score from a file is a team's grade or an individual one.
+//!
+//! A file has a row for each member, and can't say which it means. Its score is individual while a teammate has another
+//! score for the same work. It therefore doesn't matter whether the rows arrive in one file or in several.
+
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
+
+use crate::access::context::Tx;
+use crate::records::{former_students, grade, team};
+use crate::rules::settle::{self, Cause};
+use crate::store::refusal::Result;
+use crate::store::{Store, StoreResult, levels};
+
+/// Returns true if this rule applies to a file's score that replaces `before`. A grade that a person made individual
+/// stays so.
+pub(crate) fn follows_team(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    before: Option<&GradeRecord>,
+) -> StoreResult<bool> {
+    Ok(applies(store, assignment)? && before.is_none_or(|it| it.from_file || !it.own))
+}
+
+fn applies(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    Ok(levels::has_score_causes(store)? && team::set_of(store, &assignment.assignment_id)?.is_some())
+}
+
+/// Applies the rule to a student's team, after a file or an undo has changed or removed the student's score.
+pub(crate) fn regroup(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+    if !applies(&*tx.store, assignment)? {
+        return Ok(());
+    }
+    let assignment_id = &assignment.assignment_id;
+    let mut members = team::co_authors(&*tx.store, assignment_id, user_id)?;
+    members.extend(team::co_submitters(&*tx.store, assignment_id, user_id, 0)?);
+    members.insert(user_id.into());
+    for member in members {
+        let Some(before) = grade::grade(&*tx.store, assignment_id, &member)?.filter(|it| it.from_file) else {
+            continue;
+        };
+        let own = differs_from_team(&*tx.store, &before)?;
+        if own != before.own {
+            settle::put_grade(tx, assignment, Some(&before), &GradeRecord { own, ..before.clone() }, Cause::Details)?;
+        }
+    }
+    Ok(())
+}
+
+fn differs_from_team(store: &dyn Store, given: &GradeRecord) -> Result<bool> {
+    for other in team::co_submitters(store, &given.assignment_id, &given.user_id, given.attempt)? {
+        if let Some(theirs) = grade::grade(store, &given.assignment_id, &other)?
+            && (theirs.from_file || !theirs.own)
+            && theirs.attempt == given.attempt
+            && theirs.entered_score != given.entered_score
+            && !former_students::is_former(store, &given.course_id, &other)?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
