@@ -148,7 +148,7 @@ fn apply_row(
 fn share_if_equal(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<bool> {
     let Some(given) = grade::grade(tx.store, &assignment.assignment_id, user_id)? else { return Ok(false) };
     settle::put_grade(tx, assignment, Some(&given), &GradeRecord { from_file: true, ..given.clone() }, Cause::Details)?;
-    team_files::regroup(tx, assignment, user_id)?;
+    team_files::regroup(tx, assignment, user_id, |_| false)?;
     Ok(grade::grade(tx.store, &assignment.assignment_id, user_id)?.is_some_and(|it| !it.own))
 }
 

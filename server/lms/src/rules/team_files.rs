@@ -6,6 +6,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 
 use crate::access::context::Tx;
+use crate::records::origin::Origin;
 use crate::records::{former_students, grade, team};
 use crate::rules::settle::{self, Cause};
 use crate::store::refusal::Result;
@@ -25,8 +26,14 @@ fn applies(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool
     Ok(levels::has_score_causes(store)? && team::set_of(store, &assignment.assignment_id)?.is_some())
 }
 
-/// Applies the rule to a student's team, after a file or an undo has changed or removed the student's score.
-pub(crate) fn regroup(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+/// Applies the rule to a student's team, after a file or an undo has changed or removed the student's score. Members
+/// for whom `is_restored` holds stay as the undo left them.
+pub(crate) fn regroup(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    is_restored: impl Fn(&str) -> bool,
+) -> Result<()> {
     if !applies(&*tx.store, assignment)? {
         return Ok(());
     }
@@ -34,6 +41,7 @@ pub(crate) fn regroup(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_i
     let mut members = team::co_authors(&*tx.store, assignment_id, user_id)?;
     members.extend(team::co_submitters(&*tx.store, assignment_id, user_id, 0)?);
     members.insert(user_id.into());
+    members.retain(|member| !is_restored(member));
     for member in members {
         let Some(before) = grade::grade(&*tx.store, assignment_id, &member)?.filter(|it| it.from_file) else {
             continue;
@@ -50,6 +58,7 @@ fn differs_from_team(store: &dyn Store, given: &GradeRecord) -> Result<bool> {
     for other in team::co_submitters(store, &given.assignment_id, &given.user_id, given.attempt)? {
         if let Some(theirs) = grade::grade(store, &given.assignment_id, &other)?
             && (theirs.from_file || !theirs.own)
+            && Origin::of(&theirs) != Origin::Missing
             && theirs.attempt == given.attempt
             && theirs.entered_score != given.entered_score
             && !former_students::is_former(store, &given.course_id, &other)?

@@ -321,8 +321,11 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         };
         anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     }
+    let undone = plan.changes.iter().filter(|_| plan.undoes.is_some());
+    let restored: BTreeSet<(usize, String)> = undone.map(|it| (it.assignment, it.user_id.clone())).collect();
     for change in plan.changes.iter().filter(|_| plan.action != rule::ACTION) {
-        team_files::regroup(tx, &plan.assignments[change.assignment], &change.user_id)?;
+        let is_restored = |user_id: &str| restored.contains(&(change.assignment, user_id.to_owned()));
+        team_files::regroup(tx, &plan.assignments[change.assignment], &change.user_id, is_restored)?;
     }
     // Discard the events emitted for the individual grades. Instead, emit one event per student who can see a change,
     // plus a few events for the staff.
