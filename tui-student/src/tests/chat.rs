@@ -12,7 +12,7 @@ use super::pictures::{model, snapshot};
 use super::server::{ServerMode, respond};
 use super::tutor::{is_ask_tutor, load, message, thread, thread_effect, tutor_event, wrap_message};
 use super::{NOW_MS, fixtures, open, practice, sample_assignment};
-use crate::effects::Effect;
+use crate::effects::{Effect, Message};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 
@@ -105,6 +105,26 @@ fn practice_question_is_answered_in_chat() {
     );
     serve(&mut harness);
     harness.assert_shows("is wrong");
+}
+
+#[test]
+fn message_to_tutor_is_not_graded_as_answer() {
+    let cases = [("I'm lost", Some("I'm lost\n\nName a loop.")), ("quiz me", Some("quiz me")), ("lost update", None)];
+    for (typed, expected) in cases {
+        let mut harness = answered(dark(), Some(v1::PractiseRequest::default()));
+        let question =
+            v1::Question { kind: v1::ItemKind::ShortText.into(), prompt: "Name a loop.".into(), ..Default::default() };
+        let asked = v1::PracticeQuestion { question: Some(question), ..practice::question() };
+        let fetching = harness.take(|it| matches!(it, Effect::Practise { .. })).expect("a question is fetched");
+        harness.finish(&fetching, vec![Message::Practised(Ok(asked))]);
+        harness.type_text(&format!("{typed}\n"));
+        let sent = match harness.effects().find_map(change) {
+            Some(Change::Reply(reply)) => Some(reply.body.as_str()),
+            _ => None,
+        };
+        assert_eq!(sent, expected);
+        assert_eq!(harness.effects().any(|it| matches!(it, Effect::AnswerPractice { .. })), expected.is_none());
+    }
 }
 
 #[test]

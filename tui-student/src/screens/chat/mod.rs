@@ -99,6 +99,7 @@ impl Chat {
 
     fn enter(&mut self, cx: &mut Cx<'_, Student>) {
         let typed = self.input.text();
+        let help_request = self.continued().and_then(|dialogue| dialogue.quiz.help_request(&typed));
         self.scroll.to_end();
         if typed.trim().is_empty() {
             if let Some(dialogue) = &mut self.dialogue {
@@ -112,6 +113,9 @@ impl Chat {
             let read = Read::TestedFiles(failed.assignment_ref.clone(), failed.attempt, failed.folder.clone());
             self.attaching = Some((cx.request(Effect::Read(read)), failed));
         } else {
+            if let Some(text) = help_request {
+                self.input.set_text(&text);
+            }
             self.send(self.post(), cx);
         }
     }

@@ -9,6 +9,20 @@ use lectern_tui_kit::screen::{Cx, Tone};
 use crate::effects::Effect;
 use crate::program::Student;
 
+/// Phrases that ask for help with the question. Each has several words, because a single word could be the answer.
+const HELP: &str = "im lost,am lost,still lost,so lost,totally lost,completely lost,bit lost,im confused,am confused,\
+    im stuck,am stuck,dont get,dont understand,do not understand,dont know,do not know,no idea,too hard,help me,a hint,\
+    please explain,explain it,explain this,ich verstehe,keine ahnung,no entiendo,estoy perdido,comprends pas";
+/// Other phrases that are meant for the tutor.
+const REQUESTS: &str = "quiz me,test me,ask me,show me,another example,another question,thank you";
+
+/// Returns true if `typed` has one of the comma-separated phrases.
+fn has_phrase(typed: &str, phrases: &str) -> bool {
+    let plain = typed.to_lowercase().replace(['\'', '’'], "").replace(|c: char| !c.is_alphanumeric(), " ");
+    let padded = format!(" {plain} ");
+    phrases.split(',').any(|phrase| padded.contains(&format!(" {phrase} ")))
+}
+
 #[derive(Default)]
 pub(super) struct Quiz {
     /// The questions and results in Markdown, each with the number of the message that it follows.
@@ -59,6 +73,12 @@ impl Quiz {
         }
     }
 
+    /// If `typed` asks for help with the open question, returns both. The tutor can only read the thread.
+    pub fn help_request(&self, typed: &str) -> Option<String> {
+        let question = self.open.as_ref()?.question.as_ref()?;
+        has_phrase(typed, HELP).then(|| format!("{typed}\n\n{}", question.prompt))
+    }
+
     /// Sends `typed` as the answer to the open question. Returns false if it is a message for the tutor instead.
     pub fn answer(&mut self, typed: &str, cx: &mut Cx<'_, Student>) -> bool {
         let Some(v1::PracticeQuestion { number, question: Some(question), .. }) = &self.open else { return false };
@@ -69,9 +89,11 @@ impl Quiz {
                 .find(|(_, option)| is_typed(option))
                 .map(|(at, _)| v1::Answer { chosen: vec![at], text: String::new() })
         };
-        let is_message =
-            typed.ends_with('?') || (question.kind() == ItemKind::Numeric && !typed.contains(char::is_numeric));
-        let Some(answer) = parse_answer(question.kind(), typed).ok().or_else(by_text).filter(|_| !is_message) else {
+        let is_message = typed.ends_with(['?', '？', '؟'])
+            || has_phrase(typed, HELP)
+            || has_phrase(typed, REQUESTS)
+            || (question.kind() == ItemKind::Numeric && !typed.contains(char::is_numeric));
+        let Some(answer) = parse_answer(question.kind(), typed).ok().filter(|_| !is_message).or_else(by_text) else {
             self.open = None;
             return false;
         };
