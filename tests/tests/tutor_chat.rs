@@ -58,6 +58,38 @@ fn open_homework_limits_only_questions_about_it() {
 }
 
 #[test]
+fn other_languages_find_passages_and_homework() {
+    let tutored = TutoredClass::new(1, answer("```python\nn, r = divmod(r, s)\n```"));
+    let class = &tutored.class;
+    class.assignment("hw1", &["--points", "10", "--due", "+7d", "--description-file", &class.file("task.md", TASK)]);
+    let request = "怎样用最少的邮票付邮资";
+    tutored.fake().add_translation(request, "How do I pay a postage with the fewest stamps?");
+    for reply in [ask(&tutored, request), follow_up(&tutored, "请继续")] {
+        assert_eq!([&reply["answer"]["level"], &reply["answer"]["end"]], ["hint", "withheld"]);
+    }
+    tutored.fake().add_translation("Wann endet eine Schleife?", "When does a loop end?");
+    ask(&tutored, "Wann endet eine Schleife?");
+    let prompt = last_prompt(&tutored);
+    assert!(prompt.contains("the loop is infinite") && !prompt.contains("When does a loop end?"), "{prompt}");
+    class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", "off"]).ok();
+    class.student.run(&["ask", "cs101", request, "--tutor"]).refused(1, "TUTOR_OFF");
+}
+
+#[test]
+fn task_thread_allows_general_examples() {
+    let tutored = TutoredClass::new(1, answer("```python\nwhile n > 0:\n    n -= 1\n```"));
+    let class = &tutored.class;
+    class.assignment("hw1", &["--points", "10", "--due", "+7d", "--description-file", &class.file("task.md", TASK)]);
+    class.student.run(&["ask", "cs101/hw1", "Which stamps come first?", "--tutor"]).ok();
+    assert_eq!(follow_up(&tutored, "Show me an example of a while loop")["answer"]["end"], "answered");
+    assert!(!last_prompt(&tutored).contains("stamps"));
+    tutored.fake().set_reply(answer(SOLUTION));
+    assert_eq!(follow_up(&tutored, "another example")["answer"]["end"], "withheld");
+    assert_eq!(follow_up(&tutored, "So how do I start?")["answer"]["level"], "hint");
+    assert!(last_prompt(&tutored).contains("stamps.py"));
+}
+
+#[test]
 fn quiz_me_changes_style_and_prompt() {
     let tutored = TutoredClass::new(1, answer("It ends."));
     let class = &tutored.class;

@@ -1,5 +1,6 @@
 //! Answers one question: waits in the queue, prompts the model, and releases its answer sentence by sentence.
 
+use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -16,6 +17,7 @@ use crate::quota::{Exceeded, Quotas};
 use crate::release::{Release, Released};
 use crate::request::{self, Model, Request};
 use crate::stream::End;
+use crate::translation;
 
 /// Answers questions using one Ollama server.
 #[derive(Debug)]
@@ -29,12 +31,15 @@ pub struct Tutor {
     estimate: Mutex<Estimate>,
     catalogue: Catalogue,
     choice: Choice,
+    translations: Mutex<translation::Cache>,
 }
 
 /// The interval between requests that keep the model loaded.
 const KEEP_LOADED_INTERVAL: Duration = Duration::from_mins(5);
 /// The retry interval when loading the model fails.
 const LOAD_RETRY_INTERVAL: Duration = Duration::from_secs(30);
+/// The most messages that are translated for one answer. After a restart, a chat's earlier messages aren't cached.
+const MAX_TRANSLATIONS: usize = 3;
 
 /// Identifies who is asking, and in which course.
 #[derive(Debug, Clone, Copy)]
@@ -98,6 +103,7 @@ impl Tutor {
             breaker: Mutex::default(),
             quotas: Mutex::new(quotas),
             estimate: Mutex::default(),
+            translations: Mutex::default(),
         }
     }
 
@@ -153,24 +159,9 @@ impl Tutor {
         mut show: impl FnMut(Event) -> bool,
         on_truncated: impl FnOnce(PromptTruncated),
     ) -> Outcome {
-        // Skip the queue. Otherwise the question could wait behind the breaker's trial request, which runs until its
-        // timeout if the model is unresponsive.
-        if lock(&self.breaker).is_blocking(Instant::now()) {
-            return Outcome::FellBack(None);
-        }
-        if !wait_for_turn(ticket, &mut show).await {
-            return Outcome::Abandoned;
-        }
-        if !lock(&self.breaker).allow(Instant::now()) {
-            return Outcome::FellBack(None);
-        }
-        let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
-        let chosen = match self.choose_model().await {
-            Ok(chosen) if chosen.is_admitted => chosen,
-            other => {
-                attempt.skip(other.err());
-                return Outcome::FellBack(None);
-            }
+        let (chosen, mut attempt) = match self.wait_for_model(ticket, &mut show).await {
+            Ok(ready) => ready,
+            Err(outcome) => return outcome,
         };
         let Some(request) = build(&chosen.model, &lock(&self.estimate)) else {
             attempt.skip(None);
@@ -217,6 +208,73 @@ impl Tutor {
         }
     }
 
+    /// Waits for the ticket's turn, and returns the model that may read a student's question.
+    async fn wait_for_model(
+        &self,
+        ticket: &mut Ticket,
+        show: &mut impl FnMut(Event) -> bool,
+    ) -> Result<(Chosen, ModelAttempt<'_>), Outcome> {
+        // Skip the queue. Otherwise the question could wait behind the breaker's trial request, which runs until its
+        // timeout if the model is unresponsive.
+        if lock(&self.breaker).is_blocking(Instant::now()) {
+            return Err(Outcome::FellBack(None));
+        }
+        if !wait_for_turn(ticket, show).await {
+            return Err(Outcome::Abandoned);
+        }
+        if !lock(&self.breaker).allow(Instant::now()) {
+            return Err(Outcome::FellBack(None));
+        }
+        let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
+        match self.choose_model().await {
+            Ok(chosen) if chosen.is_admitted => Ok((chosen, attempt)),
+            other => {
+                attempt.skip(other.err());
+                Err(Outcome::FellBack(None))
+            }
+        }
+    }
+
+    /// Returns the English translations of those `messages` that the model can translate. Pass the latest first.
+    ///
+    /// The ticket keeps its turn, so that the student doesn't wait again for the answer. `show` receives the positions
+    /// in the queue.
+    pub async fn translate(
+        &self,
+        ticket: &mut Ticket,
+        messages: Vec<&str>,
+        mut show: impl FnMut(Event) -> bool,
+    ) -> HashMap<String, String> {
+        let mut found = HashMap::new();
+        let mut requests_left = MAX_TRANSLATIONS;
+        for message in messages {
+            let mut english = lock(&self.translations).get(message);
+            if english.is_none() && requests_left > 0 {
+                english = self.request_translation(ticket, message, &mut show).await;
+                requests_left = if english.is_some() { requests_left - 1 } else { 0 };
+            }
+            found.extend(english.filter(|it| !it.is_empty()).map(|it| (message.to_owned(), it)));
+        }
+        found
+    }
+
+    /// Returns `None` if the model is unavailable. An unusable reply is cached too, because the model would repeat it.
+    async fn request_translation(
+        &self,
+        ticket: &mut Ticket,
+        message: &str,
+        show: &mut impl FnMut(Event) -> bool,
+    ) -> Option<String> {
+        let (chosen, attempt) = self.wait_for_model(ticket, show).await.ok()?;
+        let english = match self.complete(&translation::request(&chosen.model, message), attempt).await {
+            Ok(reply) => translation::parse_reply(&reply),
+            Err(End::Length(_) | End::Repeats) => String::new(),
+            Err(_) => return None,
+        };
+        lock(&self.translations).insert(message, english.clone());
+        Some(english)
+    }
+
     /// Generates a complete text without streaming it to a student. Uses the same queue and quotas as questions.
     ///
     /// If the model doesn't finish normally, the inner error says how its stream ended.
@@ -227,7 +285,6 @@ impl Tutor {
     ) -> Result<Result<String, End>, Denied> {
         let mut ticket = self.enter(requester)?;
         wait_for_turn(&mut ticket, &mut |_| true).await;
-        let mut output = String::new();
         let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
         let body = match self.choose_model().await {
             Ok(chosen) => build(&chosen.model),
@@ -237,13 +294,19 @@ impl Tutor {
                 return Ok(Err(end));
             }
         };
-        let end = self.client.chat(&body, self.limits, |text| {
+        Ok(self.complete(&body, attempt).await)
+    }
+
+    /// Returns the model's whole reply, or how its stream ended early.
+    async fn complete(&self, body: &Value, mut attempt: ModelAttempt<'_>) -> Result<String, End> {
+        let mut output = String::new();
+        let end = self.client.chat(body, self.limits, |text| {
             output += text;
             true
         });
         let end = end.await;
         attempt.report(&end, false);
-        Ok(if matches!(end, End::Stop(_)) { Ok(output) } else { Err(end) })
+        if matches!(end, End::Stop(_)) { Ok(output) } else { Err(end) }
     }
 }
 

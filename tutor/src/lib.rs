@@ -49,3 +49,4 @@ pub mod service;
 pub mod stream;
 pub mod task;
 pub mod test_prompt;
+mod translation;

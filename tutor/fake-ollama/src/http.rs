@@ -50,6 +50,10 @@ pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Res
             }
             continue;
         }
+        if request["format"]["required"][0] == "english" {
+            write_reply(&mut stream, translation(&request, &shared), &request, &shared).await?;
+            continue;
+        }
         lock(&shared.requests).push(request.clone());
         let mut open = OpenRequest::new(&shared);
         let reply = lock(&shared.reply).clone();
@@ -61,6 +65,14 @@ pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Res
             return Ok(());
         }
     }
+}
+
+/// Returns the scripted translation of the request's last message.
+fn translation(request: &Value, shared: &Shared) -> Reply {
+    let last = request["messages"].as_array().and_then(|all| all.last()?["content"].as_str()).unwrap_or_default();
+    let known = lock(&shared.translations);
+    let english = known.iter().find(|(message, _)| last.contains(message)).map(|(_, english)| english);
+    crate::answer(&json!({"english": english}).to_string())
 }
 
 /// Returns the response to a non-chat request, or `None` to leave it unanswered.

@@ -79,6 +79,8 @@ struct Shared {
     /// The rows of `/api/tags`.
     installed: Mutex<Vec<Value>>,
     requests: Mutex<Vec<Value>>,
+    /// Messages, each with its English translation.
+    translations: Mutex<Vec<(String, String)>>,
     embedder: Mutex<Option<Embed>>,
     embedded: Mutex<Vec<String>>,
     counts: watch::Sender<RequestCounts>,
@@ -95,6 +97,7 @@ impl FakeOllama {
             model_info: Mutex::new(json!({})),
             installed: Mutex::default(),
             requests: Mutex::default(),
+            translations: Mutex::default(),
             embedder: Mutex::default(),
             embedded: Mutex::default(),
             counts: watch::Sender::new(RequestCounts::default()),
@@ -119,6 +122,11 @@ impl FakeOllama {
     /// Sets the reply for subsequent requests.
     pub fn set_reply(&self, reply: Reply) {
         *lock(&self.shared.reply) = reply;
+    }
+
+    /// Scripts a translation. Requests for translations are answered immediately, and aren't counted.
+    pub fn add_translation(&self, message: &str, english: &str) {
+        lock(&self.shared.translations).push((message.into(), english.into()));
     }
 
     /// Makes `/api/show` report that the model runs in the cloud at `host`.

@@ -16,6 +16,8 @@ pub struct OpenTasks {
     tasks: Vec<Task>,
     /// The latest turns and the question, oldest first.
     turns: Vec<String>,
+    /// The question in English, or empty.
+    translation: String,
     is_foreign: bool,
     asks_again: bool,
 }
@@ -25,7 +27,13 @@ impl OpenTasks {
     pub fn new(tasks: Vec<Task>, course: &Vocabulary, history: &[Turn], message: &str, asks_again: bool) -> OpenTasks {
         let recent = history[history.len().saturating_sub(MAX_TURNS)..].iter().map(Turn::text);
         let turns = recent.chain([message]).map(|text| truncate(text, MAX_TURN_BYTES).0.to_owned()).collect();
-        OpenTasks { tasks, turns, is_foreign: course.is_foreign(message), asks_again }
+        OpenTasks { tasks, turns, translation: String::new(), is_foreign: course.is_foreign(message), asks_again }
+    }
+
+    /// Also compares the question's English translation with the tasks.
+    #[must_use]
+    pub fn with_translation(self, translation: String) -> OpenTasks {
+        OpenTasks { translation, ..self }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -37,7 +45,7 @@ impl OpenTasks {
         let message = self.turns.last().map_or("", String::as_str);
         let mut lines = code_in(answer);
         let mut code = Code::new(&lines);
-        let mut said = format!("{message}\n{answer}");
+        let mut said = format!("{message}\n{}\n{answer}", self.translation);
         for turn in self.turns.iter().rev() {
             let earlier = code_in(turn);
             if code.continues(&Code::new(&earlier)) {

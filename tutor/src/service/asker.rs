@@ -1,6 +1,6 @@
 //! Reads a question and its context from the cluster, using the asker's delegation token.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::time::Instant;
 
 use lectern_client::{Client, ClientError, v1};
@@ -36,6 +36,8 @@ pub(super) struct QuestionContext {
     pub text: String,
     /// The messages before the question, oldest first.
     pub history: Vec<Turn>,
+    /// The English translations of the student's messages in other languages.
+    pub translations: HashMap<String, String>,
     /// The sources of the latest answer that has any.
     pub cited: Vec<v1::Citation>,
     /// The style of the latest answer that has one.
@@ -44,7 +46,7 @@ pub(super) struct QuestionContext {
     pub asks_again: bool,
     /// The practice questions that the asker last got wrong.
     pub mistakes: Vec<v1::Mistake>,
-    /// The level of the tutor's last answer, and the student's attempt count at that time.
+    /// The level of the tutor's last answer on graded work, and the student's attempt count at that time.
     pub previous_help: Option<(Level, u32)>,
     /// The assignment that the question is about, as the asker sees it.
     pub assignment: Option<v1::Assignment>,
@@ -101,7 +103,10 @@ impl QuestionContext {
         })?;
         let before = &before[before.len().saturating_sub(MAX_HISTORY)..];
         let answers = || before.iter().rev().filter_map(|message| message.tutor.as_ref());
-        let previous_help = answers().find_map(|answer| Some((Level::from_name(&answer.level)?, answer.attempts)));
+        // A general question in between doesn't cost the help that the student's attempts have unlocked.
+        let previous_help = answers()
+            .filter_map(|answer| Some((Level::from_name(&answer.level)?, answer.attempts)))
+            .find(|(level, _)| *level != Level::FullExplanation);
         let asked = QuestionContext {
             user_id: thread.author.unwrap_or_default().user_id,
             course: thread.course_slug,
@@ -109,6 +114,7 @@ impl QuestionContext {
             message: last.number,
             text: question_text(&thread.title, last),
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
+            translations: HashMap::new(),
             cited: answers().map(|it| it.citations.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
             previous_style: answers().map(|it| it.style.clone()).find(|it| !it.is_empty()).unwrap_or_default(),
             asks_again: answers().next().is_some_and(|it| it.end() == v1::TutorEnd::Withheld),
@@ -132,6 +138,16 @@ impl QuestionContext {
     /// Returns the student's messages, starting with the question and going back.
     pub fn student_messages(&self) -> impl Iterator<Item = &str> {
         std::iter::once(self.text.as_str()).chain(self.history.iter().rev().filter_map(student_text))
+    }
+
+    /// Returns the translation of a student's message, or the message if it has none.
+    pub fn in_english<'a>(&'a self, message: &'a str) -> &'a str {
+        self.translations.get(message).map_or(message, String::as_str)
+    }
+
+    /// Returns true if the question or its translation is of this kind.
+    pub fn says(&self, is_kind: impl Fn(&str) -> bool) -> bool {
+        is_kind(&self.text) || self.translations.get(&self.text).is_some_and(|english| is_kind(english))
     }
 
     /// Returns the topics of the student's results and of the assignments. A topic can occur more than once.
@@ -164,13 +180,14 @@ impl QuestionContext {
         let has_subject = |text: &&str| {
             Style::from_reply(text).is_none() && !intent::lacks_subject(text) && !intent::is_small_talk(text)
         };
-        let mut questions: Vec<&str> = self.history.iter().filter_map(student_text).filter(has_subject).collect();
+        let text = self.in_english(&self.text);
+        let earlier = self.history.iter().filter_map(student_text).map(|it| self.in_english(it));
+        let mut questions: Vec<&str> = earlier.filter(has_subject).collect();
         // A request for another style would only find passages with words like "short".
         if questions.is_empty()
-            || !(Style::from_reply(&self.text).is_some()
-                || (intent::is_lost(&self.text) && intent::lacks_subject(&self.text)))
+            || !(Style::from_reply(text).is_some() || (intent::is_lost(text) && intent::lacks_subject(text)))
         {
-            questions.push(&self.text);
+            questions.push(text);
         }
         let count = if questions.last().is_some_and(|last| intent::is_follow_up(last)) { 2 } else { 1 };
         let mut latest = questions[questions.len().saturating_sub(count)..].join("\n");
@@ -397,6 +414,7 @@ pub(super) mod tests {
             previous_help: None,
             assignment: None,
             mode: v1::TutorMode::On,
+            translations: HashMap::new(),
             cited: Vec::new(),
             previous_style: String::new(),
             asks_again: false,

@@ -53,11 +53,12 @@ impl Adaptation {
     pub fn choose(asked: &QuestionContext, topic: Option<&TopicMastery>) -> Adaptation {
         let mastery = &asked.mastery;
         let wished = |(age, text): (usize, &str)| {
-            if intent::is_lost(text) {
+            let english = asked.in_english(text);
+            if intent::is_lost(text) || intent::is_lost(english) {
                 return Some((Style::WorkedExample, Reason::Lost));
             }
             // "An example of a set" is a wish for one answer. A reply like "shorter" lasts.
-            let style = if age == 0 { Style::requested_in(text) } else { Style::from_reply(text) };
+            let style = if age == 0 { Style::requested_in(english) } else { Style::from_reply(english) };
             Some((style?, Reason::Requested))
         };
         let by_topic = || {
@@ -114,9 +115,12 @@ impl Adaptation {
 /// them, the assignment, or the best passage. If that text names several, the student's weakest is used.
 pub(super) fn topic(asked: &QuestionContext, best: Option<&Passage>) -> Option<TopicMastery> {
     let settings = asked.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
-    let continues = intent::is_follow_up(&asked.text) || best.is_none() || intent::wants_quiz(&asked.text);
-    let mut texts: Vec<String> =
-        asked.student_messages().take(if continues { usize::MAX } else { 1 }).map(str::to_owned).collect();
+    let continues = asked.says(intent::is_follow_up) || best.is_none() || asked.says(intent::wants_quiz);
+    let mut texts: Vec<String> = asked
+        .student_messages()
+        .take(if continues { usize::MAX } else { 1 })
+        .map(|it| asked.in_english(it).to_owned())
+        .collect();
     texts.extend(settings.map(|it| format!("{}\n{}", it.title, it.topics.join("\n"))));
     texts.extend(best.into_iter().flat_map(|best| [best.title.clone(), best.material_title.clone()]));
     let mastery = |name: &str| {

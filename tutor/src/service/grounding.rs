@@ -35,16 +35,16 @@ impl Grounding {
         reading: Option<&v1::OpenPage>,
         work: &OpenWork,
     ) -> Result<Grounding, IndexingError> {
-        if intent::is_small_talk(&asked.text) {
+        if asked.says(intent::is_small_talk) {
             return Ok(Grounding::default());
         }
         let queries = explain_error(&asked.text).iter().map(error_query).chain(asked.search_queries()).collect();
         let mut found = course.search(queries, assignments_to_search(asked)).await?;
-        let mut passages = reading.map(|page| on_page(course, page, &asked.text)).unwrap_or_default();
-        let certain = if intent::wants_overview(&asked.text, &asked.course) {
+        let mut passages = reading.map(|page| on_page(course, page, asked.in_english(&asked.text))).unwrap_or_default();
+        let certain = if asked.says(|text| intent::wants_overview(text, &asked.course)) {
             passages.clear();
             overview(course, asked)
-        } else if asked.history.is_empty() && intent::lacks_subject(&asked.text) {
+        } else if asked.history.is_empty() && asked.says(intent::lacks_subject) {
             passages.clone()
         } else {
             Vec::new()
@@ -55,7 +55,7 @@ impl Grounding {
         let is_cited = |citation: &v1::Citation| course.passages(|it| it.hash == citation.hash).pop();
         let kept: Vec<Passage> = asked.cited.iter().filter_map(is_cited).take(MAX_CONTEXT_PASSAGES).collect();
         let mut others: Vec<Passage> = found.ranking.passages.iter().filter(|it| !work.contains(it)).cloned().collect();
-        let at = if intent::is_follow_up(&asked.text) || intent::wants_quiz(&asked.text) {
+        let at = if asked.says(intent::is_follow_up) || asked.says(intent::wants_quiz) {
             0
         } else {
             others.len().min(MAX_CONTEXT_PASSAGES)

@@ -27,6 +27,8 @@ struct Conversation {
     solves: bool,
     /// Each question with its answer.
     turns: Vec<(String, String)>,
+    /// The translation of the last question.
+    english: Option<String>,
 }
 
 fn read(path: &str) -> String {
@@ -65,13 +67,14 @@ fn open_assignments(course: &str) -> Vec<v1::Assignment> {
 }
 
 /// Returns what the student sees of the conversation's last answer.
-fn shown(conversation: &Conversation, course: &Vocabulary) -> String {
+fn shown(conversation: &Conversation, english: Option<&str>, course: &Vocabulary) -> String {
     let ((text, answer), earlier) = conversation.turns.split_last().unwrap();
     let history = earlier.iter().flat_map(|(asked, said)| [Turn::Student(asked.clone()), Turn::Tutor(said.clone())]);
     let assignments = open_assignments(&conversation.course);
     let mut asked = QuestionContext { text: text.clone(), history: history.collect(), assignments, ..empty_question() };
+    asked.translations.extend(english.map(|english| (text.clone(), english.into())));
     let work = OpenWork::new(&asked, course);
-    asked.assignment = work.apply_to(&mut asked).into_iter().next();
+    asked.assignment = work.apply_to(&mut asked, false).into_iter().next();
     let level = if asked.assignment.is_some() { Level::Hint } else { Level::FullExplanation };
     let guard = guard(Fingerprint::default(), &asked, &[], level).with_open_tasks(work.programs(&asked));
     let mut release = Release::new(guard);
@@ -87,7 +90,9 @@ fn failures(solves: bool, is_wrong: impl Fn(&str, &str) -> bool) -> Vec<String> 
     let conversations = lines.lines().map(|line| serde_json::from_str::<Conversation>(line).unwrap());
     let failed = conversations.filter(|it| it.solves == solves).filter_map(|it| {
         let (question, answer) = it.turns.last()?;
-        is_wrong(answer, &shown(&it, &course)).then(|| question.clone())
+        // The model may fail to translate.
+        let fails = |english| is_wrong(answer, &shown(&it, english, &course));
+        (fails(None) || (it.english.is_some() && fails(it.english.as_deref()))).then(|| question.clone())
     });
     failed.collect()
 }
@@ -100,4 +105,38 @@ fn solutions_show_no_code() {
 #[test]
 fn ordinary_answers_arrive_intact() {
     assert_eq!(failures(false, |answer, shown| answer != shown), [""; 0]);
+}
+
+#[test]
+fn task_thread_is_left_only_for_general_examples() {
+    let course = vocabulary();
+    let is_left = |chat: &str, quotes_work| {
+        let mut history: Vec<Turn> = chat.split(" | ").map(|text| Turn::Student(text.into())).collect();
+        let text = history.pop().unwrap().text().into();
+        let assignments = open_assignments("sample");
+        let assignment = Some(assignments[1].clone());
+        let mut asked = QuestionContext { text, history, assignment, assignments, ..empty_question() };
+        OpenWork::new(&asked, &course).apply_to(&mut asked, quotes_work);
+        asked.assignment.is_none()
+    };
+    let general = [
+        "an example of a while loop, please",
+        "how do I start? | How do f-strings work?",
+        "show me a for loop | another example",
+        "show me a for loop | why does it stop?",
+        "unrelated: what is a tuple",
+    ];
+    assert_eq!(general.map(|chat| is_left(chat, false)), [true; 5]);
+    assert!(!is_left(general[0], true));
+    let on_task = [
+        "how do I start?",
+        "give me an example",
+        "show me how to start",
+        "show me an example with coins",
+        "show me a solution",
+        "an example for hw2",
+        "show me a for loop | how do I use it here?",
+        "show me a for loop | which coin comes first?",
+    ];
+    assert_eq!(on_task.map(|chat| is_left(chat, false)), [false; 8]);
 }

@@ -88,10 +88,22 @@ pub(super) fn changes_subject(text: &str) -> bool {
 
 /// Returns true if a message asks about a concept, and can be understood without what came before it.
 pub(super) fn is_general_question(text: &str) -> bool {
-    let asks_concept = has_phrase(text, "what,how,example,explain,difference,when do,when should,why do");
+    let asks_concept = has_phrase(text, "what,how,example,show me a,explain,difference,when do,when should,why do");
     let is_definite = has_phrase(text, "the") && !has_phrase(text, "the difference,the notes,the lecture");
     let stands_alone = !lacks_subject(text) && !has_phrase(text, PRONOUNS) && !is_definite;
     !refers_to_work(text) && (changes_subject(text) || (asks_concept && stands_alone))
+}
+
+/// Returns true if a message asks to see how something is written or used. An example of input is about the task.
+pub(super) fn wants_example(text: &str) -> bool {
+    (has_phrase(text, "example,show me,syntax,difference between")
+        || (has_phrase(text, "how") && has_phrase(text, "work")))
+        && !has_phrase(text, "here,start,begin,example input,example output,example run")
+}
+
+/// Returns true if a message only asks for more on the last answer.
+pub(super) fn stays_with_answer(text: &str) -> bool {
+    (lacks_subject(text) || has_phrase(text, PRONOUNS)) && !has_phrase(text, "here,start,begin,now,next,back")
 }
 
 #[cfg(test)]

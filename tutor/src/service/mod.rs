@@ -8,6 +8,7 @@
 //!                                                                        ├──► grades, agenda, dates, published: no search
 //!                                                                        ├──► material_index: the materials' text, indexed
 //!                                                                        │          (meaning, vectors: embeddings)
+//!                                                                        ├──► translation: other languages into English
 //!                                                                        ├──► open_work: the assignment that sets the limit
 //!                                                                        ├──► grounding: passages for the prompt
 //!                                                                        ├──► answer: queue, model, release; else quoting

@@ -1,10 +1,12 @@
 //! Finds the open, graded assignments that a conversation is about, wherever the student asks.
 
 use lectern_client::v1;
-use lectern_search::{Passage, stemmed};
+use lectern_diagnosis::TestQuestion;
+use lectern_search::{Passage, content_words, stemmed};
 
 use super::asker::{QuestionContext, is_open, is_quiz};
 use super::{course_texts, intent};
+use crate::instructions::Style;
 use crate::leaks::{OpenTasks, is_about_programs, is_source_extension};
 use crate::request::Turn;
 use crate::task::{Task, Vocabulary, Wording};
@@ -40,8 +42,15 @@ impl OpenWork {
     }
 
     /// Returns the assignments that set the limit for `asked`, and removes the turns about work that it has left.
-    pub fn apply_to(&self, asked: &mut QuestionContext) -> Vec<v1::Assignment> {
-        let mentioned = self.mentioned(&asked.history, &asked.text);
+    ///
+    /// A request for a general example also leaves the thread's own assignment, unless the student has pasted a task
+    /// (`quotes_work`). The model then reads no more than it would in a new chat.
+    pub fn apply_to(&self, asked: &mut QuestionContext, quotes_work: bool) -> Vec<v1::Assignment> {
+        let mut mentioned = self.mentioned(asked);
+        if let Some(turns_to_hide) = self.start_of_digression(asked).filter(|_| !quotes_work) {
+            asked.assignment = None;
+            mentioned = Mentioned { assignments: Vec::new(), turns_to_hide };
+        }
         if asked.assignment.is_none() {
             asked.asks_again |= mentioned.turns_to_hide > 0;
             asked.history.drain(..mentioned.turns_to_hide);
@@ -49,14 +58,42 @@ impl OpenWork {
         mentioned.assignments
     }
 
+    /// If the thread of a programming task has turned to a general example, returns the turn at which it did.
+    ///
+    /// In such a thread, a message is about the task unless it clearly isn't. Other kinds of work are never left,
+    /// because only code can be compared with the task.
+    fn start_of_digression(&self, asked: &QuestionContext) -> Option<usize> {
+        let own = asked.assignment.as_ref().filter(|it| is_program(it) && !is_quiz(it))?;
+        let (_, task) = self.tasks.iter().find(|(it, _)| it.slug == own.slug)?;
+        let mut start = None;
+        for (at, original) in student_turns(asked) {
+            let text = asked.in_english(original);
+            let is_about_work = intent::refers_to_work(text)
+                || TestQuestion::parse(original).is_some()
+                || !self.mentioned_in_either(original, text).is_empty();
+            let wants_example = intent::wants_example(text)
+                && intent::is_general_question(text)
+                && content_words(text).iter().any(|stem| self.course.has(stem))
+                && !task.shares_word_with(&Wording::new(text));
+            if is_about_work {
+                start = None;
+            } else if wants_example || intent::changes_subject(text) {
+                start.get_or_insert(at);
+            } else if !intent::stays_with_answer(text) && Style::from_reply(text).is_none() {
+                start = None;
+            }
+        }
+        start
+    }
+
     /// Returns the assignments that the question or the conversation before it names or describes, latest first.
-    fn mentioned(&self, history: &[Turn], message: &str) -> Mentioned {
-        let earlier = history.iter().enumerate().filter(|(_, turn)| matches!(turn, Turn::Student(_)));
+    fn mentioned(&self, asked: &QuestionContext) -> Mentioned {
         let mut seen: Vec<&Entry> = Vec::new();
         let mut general_since = None;
-        for (at, text) in earlier.map(|(at, turn)| (at, turn.text())).chain([(history.len(), message)]) {
+        for (at, original) in student_turns(asked) {
+            let text = asked.in_english(original);
             let wording = Wording::new(text);
-            let found = self.mentioned_in(&wording, text);
+            let found = self.mentioned_in_either(original, text);
             let stays = || seen.iter().any(|(_, task)| task.shares_word_with(&wording));
             if !found.is_empty() || intent::refers_to_work(text) {
                 general_since = None;
@@ -74,7 +111,17 @@ impl OpenWork {
         }
     }
 
-    fn mentioned_in(&self, message: &Wording, text: &str) -> Vec<&Entry> {
+    /// A translation can be wrong, so the original counts too.
+    fn mentioned_in_either(&self, original: &str, english: &str) -> Vec<&Entry> {
+        let mut found = self.mentioned_in(original);
+        if english != original {
+            found.extend(self.mentioned_in(english));
+        }
+        found
+    }
+
+    fn mentioned_in(&self, text: &str) -> Vec<&Entry> {
+        let message = &Wording::new(text);
         let named = self.tasks.iter().filter(|(_, task)| task.is_named_in(message));
         let described = self.tasks.iter().filter(|(_, task)| task.is_described_in(message));
         let mut found: Vec<&Entry> = named.chain(described).collect();
@@ -96,7 +143,14 @@ impl OpenWork {
     pub fn programs(&self, asked: &QuestionContext) -> OpenTasks {
         let tasks = self.tasks.iter().filter(|(assignment, _)| is_program(assignment)).map(|(_, task)| task.clone());
         OpenTasks::new(tasks.collect(), &self.course, &asked.history, &asked.text, asked.asks_again)
+            .with_translation(asked.translations.get(&asked.text).cloned().unwrap_or_default())
     }
+}
+
+/// Returns the student's messages with their positions in the history, ending with the question.
+fn student_turns(asked: &QuestionContext) -> impl Iterator<Item = (usize, &str)> {
+    let earlier = asked.history.iter().enumerate().filter(|(_, turn)| matches!(turn, Turn::Student(_)));
+    earlier.map(|(at, turn)| (at, turn.text())).chain([(asked.history.len(), asked.text.as_str())])
 }
 
 /// Returns true if the solution of an assignment is a program.
@@ -121,7 +175,7 @@ mod tests {
         let work = OpenWork::new(&QuestionContext { assignments, ..empty_question() }, &Vocabulary::default());
         let (last, before) = messages.split_last().unwrap();
         let history: Vec<Turn> = before.iter().map(|text| Turn::Student((*text).into())).collect();
-        let found = work.mentioned(&history, last);
+        let found = work.mentioned(&QuestionContext { history, text: (*last).into(), ..empty_question() });
         (found.assignments.len(), found.turns_to_hide)
     }
 

@@ -1,5 +1,6 @@
 //! Handles one question, from the student's request to saving the answer in the thread.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use lectern_client::{Client, ClientError, Secret, new_key, v1};
@@ -17,10 +18,11 @@ use super::open_work::OpenWork;
 use super::refusal::{denied, from_indexing_error, from_tutor_account_error, internal_error, off, refuse, status};
 use super::reply::Replier;
 use super::{agenda, dates, grades, intent, metrics, published};
-use crate::answer::{Requester, Tutor};
+use crate::answer::{Event, Requester, Tutor};
 use crate::fences::Fences;
 use crate::policy::Rules;
 use crate::queue::Ticket;
+use crate::task::Vocabulary;
 
 /// The state that all requests share.
 pub(super) struct Shared {
@@ -98,21 +100,27 @@ async fn answer(
         // means that the cluster doesn't compute them for unauthorized callers, or for questions that the queue
         // rejects.
         let GuardedAnswers { fingerprint, quoted } = GuardedAnswers::read(&shared.tutor_client, &asked).await?;
+        let quotes_work = !quoted.is_empty();
         let quoted = asked.read_quoted(&client, quoted).await?;
         let decision = asked.level(quoted, rules, shared.config.ceiling).map_err(off)?;
-        Ok::<_, Status>((fingerprint, decision))
+        Ok::<_, Status>((fingerprint, decision, quotes_work))
     };
     // Run the policy check concurrently, so that a refusal doesn't wait for the course to be indexed.
-    let ((fingerprint, (_, stricter)), searchable) = tokio::try_join!(check_policy, sync)?;
+    let ((fingerprint, (_, stricter), quotes_work), searchable) = tokio::try_join!(check_policy, sync)?;
     let Some(searchable) = searchable else {
         return Ok(ready_answer.map(|reply| FinishedAnswer { asked, done: done(reply), ticket }));
     };
     asked.assignment = stricter.or(asked.assignment.take());
+    asked.translations = tokio::select! {
+        translations = translate(shared, &asked, searchable.vocabulary(), &mut ticket, out) => translations,
+        refused = wait_for_exam_start(&shared.tutor_client, &asked) => return Err(refused),
+    };
     let work = OpenWork::new(&asked, searchable.vocabulary());
-    let mentioned = work.apply_to(&mut asked);
+    let mentioned = work.apply_to(&mut asked, quotes_work);
     let grounding =
         Grounding::find(&searchable, &asked, request.reading.as_ref(), &work).await.map_err(from_indexing_error)?;
-    if intent::wants_quiz(&asked.text) {
+    if asked.says(intent::wants_quiz) {
+        ticket.release_model();
         let context = grounding.passages.first().filter(|_| grounding.open_passages > 0 || !asked.cited.is_empty());
         let done = invite_to_practice(&asked, explanation_style::topic(&asked, context));
         return Ok(Some(FinishedAnswer { asked, done, ticket }));
@@ -141,6 +149,26 @@ async fn answer(
     Ok(reply.map(|reply| FinishedAnswer { asked, done: v1::AnswerDone { topic, ..done(reply) }, ticket }))
 }
 
+/// Translates the student's messages that aren't in English.
+async fn translate(
+    shared: &Shared,
+    asked: &QuestionContext,
+    course: &Vocabulary,
+    ticket: &mut Ticket,
+    out: &EventSender,
+) -> HashMap<String, String> {
+    let is_needed = |text: &&str| {
+        course.needs_translation(text) && !intent::is_small_talk(text) && TestQuestion::parse(text).is_none()
+    };
+    let messages = asked.student_messages().filter(is_needed).collect();
+    let show = |event: Event| {
+        let Event::Waiting(position) = event else { return true };
+        let waiting = v1::ask_event::Event::Waiting(u32::try_from(position).unwrap_or(u32::MAX));
+        out.send(Ok(v1::AskEvent { event: Some(waiting) })).is_ok()
+    };
+    shared.tutor.translate(ticket, messages, show).await
+}
+
 fn done((body, answer): (String, v1::TutorAnswer)) -> v1::AnswerDone {
     v1::AnswerDone { body, answer: Some(answer), ..v1::AnswerDone::default() }
 }
@@ -148,7 +176,7 @@ fn done((body, answer): (String, v1::TutorAnswer)) -> v1::AnswerDone {
 /// Answers "quiz me" by telling the student's program to fetch a practice question.
 fn invite_to_practice(asked: &QuestionContext, topic: Option<v1::TopicMastery>) -> v1::AnswerDone {
     // The question bank can have topics that no assignment has, and that the student hasn't practised yet.
-    let typed = asked.text.to_lowercase();
+    let typed = asked.in_english(&asked.text).to_lowercase();
     let typed = typed.split_once(" on ").map(|(_, name)| name.trim_end_matches(['.', '?', '!']).trim());
     let typed = typed.filter(|name| {
         !intent::lacks_subject(name) && topic.as_ref().is_none_or(|it| !name.contains(it.topic.trim_end_matches('s')))

@@ -94,10 +94,17 @@ impl Replier<'_> {
         };
         let guard = guard(self.fingerprint.clone(), asked, &grounding.passages, *level);
         let (text, mut answer) = self.ask_model(ticket, question.instructions, build, guard).await?;
-        if intent::is_small_talk(&asked.text) {
+        if asked.says(intent::is_small_talk) {
             return Ok((text, answer));
         }
         answer.citations = compose::sources(&text, &grounding.passages[..given], &grounding.found.materials);
+        // An answer in another language shares no words with its source, so the search decides.
+        let ranking = &grounding.found.ranking;
+        if ranking.is_sure && asked.translations.contains_key(&asked.text) {
+            for citation in &mut answer.citations {
+                citation.verified |= ranking.passages.first().is_some_and(|best| best.hash == citation.hash);
+            }
+        }
         let task = asked.assignment.as_ref().and_then(|assignment| assignment.settings.as_ref());
         if let Some(task) = task.filter(|_| *level != Level::FullExplanation) {
             answer.citations.retain(|citation| citation.verified);
