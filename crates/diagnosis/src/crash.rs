@@ -23,10 +23,12 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
             explanation = format!("The name only gets a value in line {}, which hasn't run.", assignment.line);
             lines.splice(0..0, to_lines([condition, assignment]));
         } else if error.message.contains("expected") && error.message.contains(" before ") {
-            lines.extend(to_lines(program.previous(statement)));
+            // The parser may have joined the unfinished statement with this line.
+            let is_joined = line.as_ref().is_some_and(|line| statement.line < line.number);
+            lines.extend(to_lines(if is_joined { Some(statement) } else { program.previous(statement) }));
         } else if error.message.starts_with("IndexError") && statement.mentions("argv") {
             explanation += " `argv` holds the command's arguments, which are not the same as typed input.";
-        } else if error.message.starts_with("IndexError") {
+        } else if error.message.starts_with("IndexError") || error.message.contains("IndexOutOfBounds") {
             let head = program.innermost_loop(statement);
             // If the index is just the loop variable, as in `items[i]`, the loop's range is probably too long. In that
             // case, point at the loop first.
@@ -34,7 +36,14 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
             let is_loop_first = head.is_some_and(|head| indexes.all(|index| head.mentions(index)));
             let at = if is_loop_first { 0 } else { lines.len() };
             lines.splice(at..at, to_lines(head));
-        } else if error.message.starts_with("ZeroDivisionError") || error.message.contains("NoneType") {
+        } else if error.message.contains("cannot find symbol") {
+            if let Some(symbol) = output.lines().find_map(|line| line.trim().strip_prefix("symbol:")) {
+                explanation = format!("{explanation} It looks for {}.", quote(symbol));
+            }
+        } else if ["ZeroDivisionError", "NoneType", "/ by zero", "NullPointer"]
+            .iter()
+            .any(|it| error.message.contains(it))
+        {
             lines.extend(to_lines(origins));
         } else if ["TypeError", "AttributeError", "ValueError"].iter().any(|kind| error.message.starts_with(kind)) {
             suspect = suspects::find_for_error(program, statement);
@@ -46,6 +55,7 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         // A crash such as a segfault has no line number, so point at the lines that the compiler warned about.
         let warnings = output.lines().filter(|line| line.contains(": warning: ")).flat_map(locations);
         lines.extend(warnings.filter_map(|location| program.line_at(&location)));
+        suspect = suspects::find_input_mistake(program).filter(|_| !error.message.starts_with("Error: "));
     }
     let summary = match &line {
         Some(line) => format!("There is an error in line {} of {}:", line.number, quote(&line.file)),
@@ -165,7 +175,7 @@ pub(crate) fn diagnose_exit_code(output: &str, program: &Program<'_>) -> Option<
     }
     let is_exit = |it: &&Statement<'_>| {
         let is_in_main = || program.enclosing(it).last().is_some_and(|head| head.mentions("main"));
-        let ends = it.mentions("exit") || (!it.is_python && it.keyword() == "return" && is_in_main());
+        let ends = it.mentions("exit") || (!it.is_python() && it.keyword() == "return" && is_in_main());
         ends && !exits_with_zero(it.code().mask)
     };
     Some(Diagnosis {

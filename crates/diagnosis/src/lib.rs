@@ -11,6 +11,7 @@ mod comparison;
 mod crash;
 mod errors;
 mod missing_file;
+mod parse;
 mod prints;
 mod program;
 mod question;

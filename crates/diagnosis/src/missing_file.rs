@@ -20,7 +20,10 @@ const MESSAGES: [(&str, &str); 8] = [
 
 pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> {
     let path = output.split_inclusive('\n').find_map(|line| missing_path(line, files))?;
-    let wanted = path.trim_start_matches("/autograder/submission/").trim_start_matches("./");
+    let wanted = path
+        .trim_start_matches("/autograder/submission/")
+        .trim_start_matches("/home/runner/work/submission/submission/")
+        .trim_start_matches("./");
     if files.iter().any(|file| file.name == wanted) {
         return None;
     }

@@ -8,7 +8,7 @@ use crate::program::{Program, Statement};
 use crate::syntax::{Code, tokens};
 
 /// Functions whose first argument is treated as a `printf`-style format string.
-const PRINTF: [&str; 3] = ["printf", "puts", "println"];
+const PRINTF: [&str; 2] = ["printf", "puts"];
 
 /// One part of a template, which describes the output of a print statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ impl Printer<'_, '_> {
 
 /// Returns true if the statement prints.
 pub(crate) fn is_print(statement: &Statement<'_>) -> bool {
-    ["print", "write", "cout", "putchar"].iter().chain(&PRINTF).any(|name| statement.mentions(name))
+    ["print", "println", "write", "cout", "putchar"].iter().chain(&PRINTF).any(|name| statement.mentions(name))
 }
 
 /// Returns the prompts that the program passes to Python's `input`.
@@ -68,7 +68,7 @@ pub(crate) fn find_printer<'s, 'a>(
         (prints.len() == 1).then(|| Printer { statement: prints[0], expressions: Vec::new() })
     };
     let repeated_print = || {
-        program.statements.iter().filter(|it| continues_line(it) && it.indent > 0).find_map(|statement| {
+        program.statements.iter().filter(|it| continues_line(it) && it.depth > 0).find_map(|statement| {
             let [Part::Value(value)] = &template(statement)[..] else { return None };
             Some(Printer { statement, expressions: vec![Some(value.clone()); line.len()] })
         })
@@ -114,7 +114,7 @@ fn match_template(template: &[Part], line: &[&str], position: usize) -> Option<(
 
 fn template(statement: &Statement<'_>) -> Vec<Part> {
     let code = statement.code();
-    if let Some(arguments) = code.arguments("print").or_else(|| code.arguments("append")) {
+    if let Some(arguments) = ["print", "println", "append"].iter().find_map(|name| code.arguments(name)) {
         let is_option = |it: &Code<'_>| {
             ["sep", "end", "file", "flush"].contains(&it.mask.split('=').next().unwrap_or("").trim())
                 && it.mask.contains('=')
@@ -136,7 +136,7 @@ fn template(statement: &Statement<'_>) -> Vec<Part> {
     if parts.iter().any(|part| matches!(part, Part::Text(_))) { parts } else { Vec::new() }
 }
 
-/// Splits a printed Python expression into fixed text and values. Understands string literals, formatted strings and
+/// Splits a printed expression into fixed text and values. Understands string literals, formatted strings and
 /// concatenation. Anything else becomes a single value.
 fn expression_parts(expression: Code<'_>) -> Vec<Part> {
     let terms = expression.split('+');

@@ -1,18 +1,14 @@
 //! Answers simple questions about the student's code: where a name gets its value, and which blocks enclose a line.
 //!
-//! Blocks are recognised by indentation, in C too. Scopes are ignored. So the answers are likely, but not certain.
+//! Scopes are ignored, so the answers are likely, but not certain.
 
-use std::collections::HashSet;
-use std::path::Path;
+use std::collections::{HashMap, HashSet};
 
 use crate::errors::Location;
-use crate::syntax::{Code, depth_change, makes_float, mask, names};
+use crate::parse::{Language, Outline};
+use crate::syntax::{Code, makes_float, names};
 use crate::{CodeLine, SourceFile, clip};
 
-/// The extensions of languages with C's syntax for strings and comments.
-const C_LIKE: [&str; 6] = ["c", "h", "cc", "cpp", "hpp", "java"];
-/// The maximum number of lines in one statement. It limits the effect of an unclosed bracket.
-const MAX_STATEMENT_LINES: usize = 20;
 /// The maximum number of statements that are read.
 const MAX_STATEMENTS: usize = 20_000;
 /// The maximum number of statements to collect when tracing where a value came from.
@@ -41,8 +37,11 @@ pub(crate) struct Statement<'a> {
     index: usize,
     file: &'a str,
     pub line: usize,
-    pub is_python: bool,
-    pub indent: usize,
+    /// The whole first line, which may have other statements too.
+    line_text: &'a str,
+    pub language: Language,
+    /// The number of blocks around the statement.
+    pub depth: usize,
     text: &'a str,
     mask: String,
 }
@@ -52,8 +51,12 @@ impl Statement<'_> {
         Code { text: self.text, mask: &self.mask }
     }
 
+    pub fn is_python(&self) -> bool {
+        self.language == Language::Python
+    }
+
     pub fn to_line(&self) -> CodeLine {
-        CodeLine { file: self.file.into(), number: self.line, text: clip(self.text.lines().next().unwrap_or_default()) }
+        CodeLine { file: self.file.into(), number: self.line, text: clip(self.line_text) }
     }
 
     /// Returns the first word, such as `if`.
@@ -108,7 +111,7 @@ impl Statement<'_> {
     /// Splits `a = b`, or Python's `for a in b`, into the target `a` and the source `b`.
     pub fn assignment(&self) -> Option<(Code<'_>, Code<'_>)> {
         let code = self.code();
-        if self.is_python && self.mask.starts_with("for ") {
+        if self.is_python() && self.mask.starts_with("for ") {
             let at = self.mask.find(" in ").filter(|at| *at > 3)?;
             return Some((code.slice(4..at), code.slice(at + 4..self.mask.trim_end_matches(':').len())));
         }
@@ -137,40 +140,49 @@ impl Statement<'_> {
 pub(crate) struct Program<'a> {
     files: &'a [SourceFile],
     pub statements: Vec<Statement<'a>>,
+    /// The declared types of each name, in C and Java.
+    types: HashMap<String, HashSet<String>>,
 }
 
 impl<'a> Program<'a> {
     pub fn new(files: &'a [SourceFile]) -> Self {
-        let mut program = Self { files, statements: Vec::new() };
+        let mut program = Self { files, statements: Vec::new(), types: HashMap::new() };
         for file in files {
-            let extension = Path::new(&file.name).extension().and_then(|it| it.to_str()).unwrap_or_default();
-            if extension == "py" || C_LIKE.contains(&extension) {
-                program.add_file(file, extension == "py");
+            if let Some(language) = Language::of(&file.name).filter(|_| program.statements.len() < MAX_STATEMENTS) {
+                program.add_file(file, language);
             }
         }
         program
     }
 
-    fn add_file(&mut self, file: &'a SourceFile, is_python: bool) {
-        let masked = mask(&file.text, is_python);
-        let (mut start, mut end, mut first_line, mut depth) = (0, 0, 1, 0);
-        for (number, line) in (1..).zip(masked.split_inclusive('\n')) {
-            end += line.len();
-            // In C, braces enclose blocks and don't continue a statement.
-            depth += line.chars().filter(|c| is_python || !"{}".contains(*c)).map(depth_change).sum::<i64>();
-            if depth > 0 && number - first_line < MAX_STATEMENT_LINES && end < masked.len() {
-                continue;
+    fn add_file(&mut self, file: &'a SourceFile, language: Language) {
+        let Some(outline) = Outline::parse(&file.text, language) else { return };
+        let without_comment = |(text, mask): (&'a str, &str)| text.get(..mask.trim_end().len()).unwrap_or(text).trim();
+        let lines: Vec<&str> = file.text.split('\n').zip(outline.mask.split('\n')).map(without_comment).collect();
+        for span in outline.statements.into_iter().take(MAX_STATEMENTS - self.statements.len()) {
+            let mask = outline.mask.get(span.bytes.clone()).unwrap_or_default().trim_end();
+            let text = file.text.get(span.bytes.start..span.bytes.start + mask.len()).unwrap_or_default();
+            if !text.is_empty() {
+                self.statements.push(Statement {
+                    index: self.statements.len(),
+                    file: &file.name,
+                    line: span.row + 1,
+                    line_text: lines.get(span.row).copied().unwrap_or_default(),
+                    language,
+                    depth: span.depth,
+                    text,
+                    mask: mask.to_owned(),
+                });
             }
-            let whole = &masked[start..end];
-            let (indent, mask) = (whole.len() - whole.trim_start().len(), whole.trim());
-            let text = file.text.get(start + indent..start + indent + mask.len()).unwrap_or_default();
-            let index = self.statements.len();
-            if !text.is_empty() && index < MAX_STATEMENTS {
-                let (file, mask) = (file.name.as_str(), mask.to_owned());
-                self.statements.push(Statement { index, file, line: first_line, is_python, indent, text, mask });
-            }
-            (start, first_line, depth) = (end, number + 1, 0);
         }
+        for (name, kind) in outline.variables {
+            self.types.entry(name).or_default().insert(kind);
+        }
+    }
+
+    /// Returns true if `name` is declared, and always with one of these types.
+    pub fn has_type(&self, name: &str, types: &[&str]) -> bool {
+        self.types.get(name).is_some_and(|declared| declared.iter().all(|it| types.contains(&it.as_str())))
     }
 
     /// Returns the line that an error message refers to, if it is in one of the student's files.
@@ -186,9 +198,10 @@ impl<'a> Program<'a> {
         Some(CodeLine { file: file.name.clone(), number: location.line, text: clip(text.trim()) })
     }
 
-    /// Returns the statement that contains a line.
+    /// Returns the first statement that starts in a line, or else the one that contains the line.
     pub fn statement_at(&self, line: &CodeLine) -> Option<&Statement<'a>> {
-        self.statements.iter().rfind(|it| it.file == line.file && it.line <= line.number)
+        let in_file = || self.statements.iter().filter(|it| it.file == line.file);
+        in_file().find(|it| it.line == line.number).or_else(|| in_file().rfind(|it| it.line < line.number))
     }
 
     /// Returns the statements of the file that contains `statement`.
@@ -203,10 +216,10 @@ impl<'a> Program<'a> {
 
     /// Returns the opening lines (`if`, `for`, `def` and so on) of the blocks around a statement, innermost first.
     pub fn enclosing(&self, statement: &Statement<'a>) -> Vec<&Statement<'a>> {
-        let (mut indent, mut heads) = (statement.indent, Vec::new());
+        let (mut depth, mut heads) = (statement.depth, Vec::new());
         for before in self.statements[..statement.index].iter().rev().take_while(|it| it.file == statement.file) {
-            if before.indent < indent && before.mask != "{" {
-                indent = before.indent;
+            if before.depth < depth {
+                depth = before.depth;
                 heads.push(before);
             }
         }
@@ -215,7 +228,7 @@ impl<'a> Program<'a> {
 
     /// Returns the statements in the block that starts with `head`.
     pub fn body(&self, head: &Statement<'a>) -> Vec<&Statement<'a>> {
-        let is_inside = |it: &&Statement<'a>| it.file == head.file && (it.indent > head.indent || it.mask == "{");
+        let is_inside = |it: &&Statement<'a>| it.file == head.file && it.depth > head.depth;
         self.statements[head.index + 1..].iter().take_while(is_inside).collect()
     }
 
@@ -256,7 +269,7 @@ impl<'a> Program<'a> {
             self.same_file(user).into_iter().filter(|it| it.assigns(name)).partition(|it| it.index < user.index);
         // An assignment below `user` only matters if `user` can run after it, which requires `user` to be in a loop or
         // a function.
-        let is_nested = user.indent > 0;
+        let is_nested = user.depth > 0;
         before.into_iter().rev().chain(after.into_iter().filter(|_| is_nested)).collect()
     }
 

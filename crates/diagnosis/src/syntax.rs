@@ -1,5 +1,4 @@
-//! Reads just enough of Python and C to tell code from strings and comments, and to split expressions. It accepts any
-//! text, because students' code often doesn't compile.
+//! Takes apart a statement that [`crate::parse`] found, and splits lines of output into tokens.
 
 use std::ops::Range;
 
@@ -83,7 +82,7 @@ impl<'a> Code<'a> {
 }
 
 /// Returns 1 for an opening bracket, -1 for a closing one, and otherwise 0.
-pub(crate) fn depth_change(c: char) -> i64 {
+fn depth_change(c: char) -> i64 {
     i64::from("([{".contains(c)) - i64::from(")]}".contains(c))
 }
 
@@ -103,41 +102,6 @@ pub(crate) fn makes_float(code: &str) -> bool {
 
 fn string_delimiter(text: &str) -> Option<&'static str> {
     ["\"\"\"", "'''", "\"", "'"].into_iter().find(|delimiter| text.starts_with(delimiter))
-}
-
-/// Replaces comments and the contents of strings with spaces. Line breaks and byte offsets stay the same.
-pub(crate) fn mask(source: &str, is_python: bool) -> String {
-    let blank = |text: &str| text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect::<String>();
-    let (mut masked, mut rest) = (String::with_capacity(source.len()), source);
-    while let Some(c) = rest.chars().next() {
-        let piece = if rest.starts_with(if is_python { "#" } else { "//" }) {
-            blank(&rest[..rest.find('\n').unwrap_or(rest.len())])
-        } else if !is_python && rest.starts_with("/*") {
-            blank(&rest[..rest.find("*/").map_or(rest.len(), |at| at + 2)])
-        } else if let Some(delimiter) = string_delimiter(rest) {
-            let body = &rest[delimiter.len()..];
-            let end = string_end(body, delimiter);
-            let close = if body[end..].starts_with(delimiter) { delimiter } else { "" };
-            format!("{delimiter}{}{close}", blank(&body[..end]))
-        } else {
-            c.to_string()
-        };
-        rest = &rest[piece.len()..];
-        masked += &piece;
-    }
-    masked
-}
-
-/// Returns the length of a string's content. An unclosed one-line string ends with its line.
-fn string_end(body: &str, delimiter: &str) -> usize {
-    let mut is_escaped = false;
-    for (at, c) in body.char_indices() {
-        if !is_escaped && (body[at..].starts_with(delimiter) || (c == '\n' && delimiter.len() == 1)) {
-            return at;
-        }
-        is_escaped = !is_escaped && c == '\\';
-    }
-    body.len()
 }
 
 /// Splits a line of output into numbers, words and single punctuation characters.
@@ -170,18 +134,12 @@ pub(crate) fn number(token: &str) -> Option<f64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn mask_hides_strings_and_comments() {
-        assert_eq!(mask("a = 'é,\\'' # b\nc // 2", true), "a = '     '    \nc // 2");
-        assert_eq!(mask("a /* b\n */ c // d", false), "a     \n    c     ");
-        assert_eq!(mask("'open\nb", true), "'    \nb");
-    }
+    use crate::parse::{Language, Outline};
 
     #[test]
     fn arguments_are_not_split_at_nested_commas() {
         let text = "print(max(a, b), 'x, y', end='')";
-        let masked = mask(text, true);
+        let masked = Outline::parse(text, Language::Python).unwrap().mask;
         let arguments = Code { text, mask: &masked }.arguments("print").unwrap();
         assert_eq!(arguments.iter().map(|it| it.text).collect::<Vec<_>>(), ["max(a, b)", "'x, y'", "end=''"]);
     }

@@ -200,3 +200,53 @@ fn truncated_code_or_output_does_not_panic() {
         }
     }
 }
+
+#[test]
+fn explains_usual_java_mistakes() {
+    let wrong = "Input:\n1\nExpected:\n2.5\nActual:\n2.0";
+    let bounds =
+        "Exception in thread \"main\" java.lang.ArrayIndexOutOfBoundsException: Index 3\n\tat A.main(A.java:3)";
+    let mismatch = "Exception in thread \"main\" java.util.InputMismatchException\n\
+                    \tat java.base/java.util.Scanner.next(Scanner.java:1594)\n\tat A.f(A.java:2)\n\tat A.main(A.java:1)";
+    for (body, output, line, reason) in [
+        ("String s = in.next();|if (s == \"a\") x = 1;", wrong, 3, "same object"),
+        ("String s = in.next(), t = in.next();|if (s != t) x = 1;", wrong, 3, "same object"),
+        ("int n = in.nextInt();|String x = in.nextLine();", wrong, 3, "what line 2 left"),
+        ("int n = in.nextInt();|double x = n / 2;", wrong, 3, "drops the fraction"),
+        ("for (int i = 0; i <= 3; i++)|x += a[i];", bounds, 2, "outside the array"),
+        ("int x = in.nextInt();", mismatch, 2, "next word"),
+        ("List x;", "A.java:2: error: cannot find symbol\n  symbol:   class List", 2, "`class List`"),
+    ] {
+        let code = format!("class A {{ void f(Scanner in) {{|{body}|System.out.println(x); }} }}").replace('|', "\r\n");
+        let diagnosis = explain("A.java", &code, output);
+        assert_eq!(line_numbers(&diagnosis)[0], line, "{diagnosis}");
+        assert!(diagnosis.explanation.contains(reason), "{diagnosis}");
+    }
+}
+
+#[test]
+fn correct_java_is_not_suspected() {
+    let code = "class A { void f(Scanner in) { int n = in.nextInt(); in.nextLine(); String s = in.nextLine();\n\
+                if (s == null || s.charAt(0) == '\"') n++; double x = (double) n / 2; System.out.println(x); } }";
+    let diagnosis = explain("A.java", code, "Expected:\n2.5\nActual:\n2.0");
+    assert_eq!(diagnosis.explanation, "`x` is `2.0` here, but the test expects `2.5`.");
+}
+
+#[test]
+fn crash_points_at_scanf_without_address() {
+    for (declaration, lines) in [("int n", vec![2]), ("int *n", vec![]), ("int n[1]", vec![])] {
+        let code = format!("int main() {{ {declaration};\nscanf(\"%d\", n); }}");
+        assert_eq!(line_numbers(&explain("a.c", &code, "Segmentation fault")), lines);
+    }
+}
+
+#[test]
+fn damaged_c_and_java_do_not_panic() {
+    let code = "int f() { /* é */ do { double x = n / 'é'; } while (s == \"é\"); scanf(\"%d\", n); println(x); }";
+    for (at, c) in code.char_indices() {
+        for name in ["a.c", "A.java"] {
+            explain(name, &code[..at], "Expected:\n1\nActual:\n2");
+            explain(name, &[&code[..at], &code[at + c.len_utf8()..]].concat(), "Expected:\n1\nActual:\n2");
+        }
+    }
+}

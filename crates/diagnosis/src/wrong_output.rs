@@ -42,7 +42,11 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
         let summary =
             format!("{subject} is empty{}.", if comparison.actual.is_empty() { "" } else { " after the prompt" });
         let evidence = vec![format!("expected  {}", clip(comparison.expected.lines().next()?))];
-        return Some(Diagnosis { summary, evidence, ..no_output(comparison, program) });
+        let mut found = Diagnosis { summary, evidence, ..no_output(comparison, program) };
+        if let Some(suspect) = suspects::find_input_mistake(program) {
+            suspect.add_to(&mut found);
+        }
+        return Some(found);
     }
     let Some(expected) = comparison.expected_text(actual) else {
         let explanation = "The test compares the output with a regular expression.";
@@ -79,6 +83,11 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
     if matches!(found.cause, Cause::Value | Cause::NeverChanges | Cause::MissingLine)
         && let Some(printer) = &difference.printer
         && let Some(suspect) = suspects::find(program, printer.statement, &difference.origins())
+    {
+        suspect.add_to(&mut found);
+    }
+    if !matches!(found.cause, Cause::Spacing | Cause::Case | Cause::Float)
+        && let Some(suspect) = suspects::find_input_mistake(program)
     {
         suspect.add_to(&mut found);
     }
@@ -389,7 +398,7 @@ impl<'s, 'a> Difference<'s, 'a> {
         let at = if self.expression().is_some_and(makes_float) { 0 } else { lines.len() };
         lines.splice(at..at, self.print_line());
         let mut explanation = "The test expects a whole number, but your program prints a float.".to_owned();
-        if self.printer.as_ref().is_some_and(|printer| printer.statement.is_python) {
+        if self.printer.as_ref().is_some_and(|printer| printer.statement.is_python()) {
             explanation += " In Python, `/` always gives a float, and so does any calculation with a float.";
         }
         finding(Cause::Float, explanation, lines, "Where does the value first become a float?")

@@ -1,6 +1,7 @@
-//! Finds an error message of Python or C in a text, and explains it.
+//! Finds an error message of Python, C or Java in a text, and explains it.
 
 mod c;
+mod java;
 mod python;
 
 use std::fmt;
@@ -75,7 +76,7 @@ pub(crate) struct FoundError<'a> {
     pub locations: Vec<Location>,
 }
 
-/// Explains the last Python exception, or the first error of a C compiler or program, in `text`. The text may be a
+/// Explains the last Python exception, or the first error of C or Java, in `text`. The text may be a
 /// question that only mentions the error.
 pub fn explain_error(text: &str) -> Option<ErrorHelp> {
     let FoundError { message, rule, locations } = find_error(text).or_else(|| find_mention(text))?;
@@ -90,11 +91,28 @@ pub fn explain_error(text: &str) -> Option<ErrorHelp> {
 
 /// Finds an error message in the exact format that a compiler or a program prints.
 pub(crate) fn find_error(text: &str) -> Option<FoundError<'_>> {
-    find_exception(text).or_else(|| find_compiler_error(text)).or_else(|| {
+    find_java_exception(text).or_else(|| find_exception(text)).or_else(|| find_compiler_error(text)).or_else(|| {
         let (message, rule) = text.lines().find_map(|line| Some((line, find_rule(c::RUNTIME, line)?)))?;
         let from = text.find(message)?;
         Some(FoundError { message: message.trim(), rule, locations: locations(&text[from..]) })
     })
+}
+
+/// Finds an uncaught exception, or its cause if it has one. Java lists the innermost call first.
+fn find_java_exception(text: &str) -> Option<FoundError<'_>> {
+    fn thrown(line: &str) -> Option<&str> {
+        let uncaught = || Some(line.split_once("Exception in thread \"")?.1.split_once("\" ")?.1);
+        let is_bare = || line.starts_with("java.") && find_rule(java::RUNTIME, line).is_some();
+        let cause = line.strip_prefix("Caused by: ").filter(|rest| rest.starts_with("java."));
+        cause.or_else(uncaught).or_else(|| is_bare().then_some(line))
+    }
+    let of_launcher = text.lines().find(|line| line.starts_with("Error: ") && find_rule(java::RUNTIME, line).is_some());
+    // If the class is missing because it didn't compile, the compiler's error says more.
+    let message =
+        of_launcher.or_else(|| text.lines().rev().find_map(thrown)).filter(|_| find_compiler_error(text).is_none())?;
+    let rule = find_rule(java::RUNTIME, message).unwrap_or(&java::OTHER);
+    let own_frames: Vec<&str> = text[text.rfind(message)?..].lines().filter(|it| !it.contains("at java.")).collect();
+    Some(FoundError { message, rule, locations: locations(&own_frames.join("\n")) })
 }
 
 fn find_exception(text: &str) -> Option<FoundError<'_>> {
@@ -119,7 +137,8 @@ fn find_compiler_error(text: &str) -> Option<FoundError<'_>> {
     };
     let line = text.lines().find(is_error)?;
     let message = line.find("error: ").map_or(line, |at| &line[at..]).trim();
-    Some(FoundError { message, rule: find_rule(c::COMPILER, message).unwrap_or(&c::OTHER), locations: locations(line) })
+    let rules = if line.contains(".java:") { java::COMPILER } else { c::COMPILER };
+    Some(FoundError { message, rule: find_rule(rules, message).unwrap_or(&c::OTHER), locations: locations(line) })
 }
 
 /// Finds a known error inside a sentence, as in "why do I get a `KeyError`?".
@@ -128,6 +147,8 @@ fn find_mention(text: &str) -> Option<FoundError<'_>> {
     let (message, rule) = if let Some(name) = name {
         let message = text[text.find(name)?..].lines().next()?;
         (message, find_rule(python::RULES, message)?)
+    } else if let Some(found) = names(text).find_map(|name| Some((name, find_rule(java::RUNTIME, name)?))) {
+        found
     } else if let Some(at) = text.find("error: ") {
         let message = text[at..].lines().next()?;
         (message, find_rule(c::COMPILER, message)?)
@@ -198,7 +219,7 @@ mod tests {
     /// The first matching rule wins, so a general rule must not come before a more specific one.
     #[test]
     fn every_rule_is_reachable() {
-        for rules in [python::RULES, c::COMPILER, c::RUNTIME] {
+        for rules in [python::RULES, c::COMPILER, c::RUNTIME, java::COMPILER, java::RUNTIME] {
             for rule in rules {
                 assert_eq!(find_rule(rules, &rule.signs.join(" … ")).unwrap().signs, rule.signs);
             }

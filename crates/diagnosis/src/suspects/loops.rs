@@ -35,7 +35,7 @@ fn exit_in_first_round<'a>(program: &Program<'a>, head: &Statement<'a>, exit: &S
     let is_unconditional = match program.enclosing(exit)[..] {
         [parent, ..] if parent.is_loop() => true,
         [parent, outer, ..] if parent.keyword() == "else" && outer.is_loop() => {
-            program.previous(parent).is_some_and(|it| it.is_exit() && it.indent == exit.indent)
+            program.previous(parent).is_some_and(|it| it.is_exit() && it.depth == exit.depth)
                 && body.iter().all(|it| it.keyword() != "elif")
         }
         _ => false,
@@ -82,7 +82,7 @@ fn retested_value<'a>(program: &Program<'a>, second: &Statement<'a>) -> Option<S
         Some(condition.split_once("==").or_else(|| condition.split_once("!="))?.0.trim())
     }
     let expression = tested(second)?;
-    let first = program.enclosing(program.previous(second)?).into_iter().find(|it| it.indent == second.indent)?;
+    let first = program.enclosing(program.previous(second)?).into_iter().find(|it| it.depth == second.depth)?;
     let change = program.body(first).into_iter().find(|it| it.assigns(it.keyword()) && first.mentions(it.keyword()))?;
     (tested(first)? == expression).then(|| {
         format!(

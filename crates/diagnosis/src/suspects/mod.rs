@@ -4,6 +4,9 @@
 
 mod expressions;
 mod loops;
+mod typed;
+
+pub(crate) use typed::find_input_mistake;
 
 use crate::program::{Program, Statement};
 use crate::syntax::{is_name_char, names, number};
@@ -39,8 +42,8 @@ pub(crate) fn find<'s, 'a>(
     print: &'s Statement<'a>,
     steps: &[&'s Statement<'a>],
 ) -> Option<Suspect<'s, 'a>> {
-    if !print.is_python {
-        return None;
+    if !print.is_python() {
+        return steps.iter().find_map(|it| typed::integer_division(program, it));
     }
     let users = || steps.iter().copied().chain([print]);
     // If the wrong value comes from a `return`, only search that function and the functions that it calls.
@@ -213,13 +216,13 @@ pub(crate) fn may_skip_elements(head: &Statement<'_>) -> bool {
         [] => false,
     });
     let has_slice = code.mask.trim_end_matches(':').contains(':') && !code.mask.contains("[::");
-    head.is_loop() && head.is_python && (is_partial_range || has_slice || code.mask.contains('-'))
+    head.is_loop() && head.is_python() && (is_partial_range || has_slice || code.mask.contains('-'))
 }
 
 /// Returns the last statement before `user` that assigns to `name`, unless it is in a deeper block.
 fn latest_definition<'s, 'a>(program: &'s Program<'a>, name: &str, user: &Statement<'a>) -> Option<&'s Statement<'a>> {
     let definition = *program.definitions(name, user).first()?;
-    (definition.line < user.line && definition.indent <= user.indent).then_some(definition)
+    (definition.line < user.line && definition.depth <= user.depth).then_some(definition)
 }
 
 /// Returns the left and right operands of each `operator` in `code`. For example, `n // 60` gives `("n", "60")`.
