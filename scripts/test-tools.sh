@@ -80,8 +80,9 @@ install_test_tools() {
 
   # Without these, a few tests are skipped: students' programs in three languages, a real PDF, and the alert rules.
   install_packages /usr/bin/python3=python3 /usr/bin/gcc=gcc /usr/bin/javac=default-jdk-headless \
+    /usr/bin/valgrind=valgrind /usr/bin/pytest-3=python3-pytest \
     /usr/share/doc/shared-mime-info/shared-mime-info-spec.pdf=shared-mime-info ||
-    say 'note: python3, gcc, a JDK or shared-mime-info could not be installed'
+    say 'note: python3, pytest, gcc, valgrind, a JDK or shared-mime-info could not be installed'
   unpack_promtool || say 'note: promtool could not be installed'
   unpack_registry || say 'note: docker-registry could not be installed'
 

@@ -1,23 +1,25 @@
 //! Loads bundles. A bundle is a zip file, tar file or folder containing an assignment's tests.
 
+use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_cli::bundle::MAX_FILES;
-use lectern_cli::protection::Protection;
+use lectern_cli::protection::{Protection, WITHHELD_FILES};
+use lectern_cli::test_files::TestFiles;
 use lectern_cli::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_cli::{Error, Result, tar};
 use rustix::fs::FileType;
 use zip::ZipArchive;
 
-use crate::StateDir;
-use crate::contracts::Contract;
+use crate::contracts::{Contract, pytest};
 use crate::hints::{HINTS_FILE, Hints};
 use crate::limits::MAX_DEPTH;
 use crate::safe_folder::Folder;
 use crate::state::{ScratchDir, remove};
 use crate::tools::Needs;
+use crate::{StateDir, java};
 
 /// The maximum total size of an unpacked zip file, in bytes.
 const MAX_UNPACKED_BYTES: u64 = 2 << 30;
@@ -28,6 +30,7 @@ const METADATA_SIGNS: [&str; 3] = ["submission_meta", "SubmissionMetadata", "rat
 
 /// The tests of an assignment, unpacked.
 #[derive(Debug)]
+#[allow(clippy::struct_excessive_bools, reason = "the findings are independent of each other")]
 pub struct Bundle {
     scratch: ScratchDir,
     folder: PathBuf,
@@ -41,6 +44,14 @@ pub struct Bundle {
     pub protection: Protection,
     /// True if the bundle mentions Gradescope's metadata file, or a library that is known to read it.
     pub mentions_metadata: bool,
+    /// The files that may go beside the submission.
+    pub(crate) files: TestFiles,
+    /// True if a file has one of [`java::LOCATOR_SIGNS`].
+    pub(crate) locates_java: bool,
+    /// True if a file has one of [`pytest::SUBFOLDER_SIGNS`].
+    pub(crate) expects_subfolder: bool,
+    /// True if a script that the tests may start mentions `sudo`.
+    has_sudo_script: bool,
     /// The programs that the bundle's scripts start.
     pub(crate) needs: Needs,
     /// The instructor's hints for failed tests.
@@ -86,23 +97,36 @@ impl Bundle {
                 folder = folder.join(&only.name);
             }
         }
-        let Some(contract) = Contract::find(&folder, is_legacy)? else {
-            return Err(Error::local_file(format!(
-                "{} has no tests that lectern-runner knows: no run_autograder, autograding.json, classroom.yml or \
-                 autograde-Makefile",
-                path.display()
-            )));
-        };
+        let contract = Contract::find(&folder, is_legacy)?;
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
         repair_scripts(&open, &folder, state)?;
         let mut digest = blake3::Hasher::new();
         let mut paths = Vec::new();
         let mut mentions_metadata = false;
+        let mut files = TestFiles::default();
+        let (mut locates_java, mut expects_subfolder, mut has_sudo_script) = (false, false, false);
         let mut search = |path: &str, text: &str| {
-            paths.push(path.trim_start_matches('/').to_owned());
+            let path = path.trim_start_matches('/');
+            paths.push(path.to_owned());
+            files.add(path, text);
+            if !matches!(path.rsplit('.').next(), Some("md" | "gitignore")) {
+                locates_java |= java::LOCATOR_SIGNS.iter().any(|sign| text.contains(sign));
+                expects_subfolder |= pytest::SUBFOLDER_SIGNS.iter().any(|sign| text.contains(sign));
+                has_sudo_script |= text.contains("sudo ") && !WITHHELD_FILES.contains(&path);
+            }
             mentions_metadata |= METADATA_SIGNS.iter().any(|sign| text.contains(sign));
         };
         hash_folder(&open, "", &mut digest, &mut search).map_err(|error| Error::io(path, error))?;
+        let Some(contract) = contract.or((!files.pytest_functions.is_empty()).then_some(Contract::Pytest)) else {
+            return Err(Error::local_file(format!(
+                "{} has no tests that lectern-runner knows: no run_autograder, autograding.json, classroom.yml, \
+                 autograde-Makefile or pytest tests",
+                path.display()
+            )));
+        };
+        if matches!(contract, Contract::Classroom(_) | Contract::Pytest) {
+            files.validate()?;
+        }
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
         let setup = setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', ""));
         let needs = Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?;
@@ -114,12 +138,23 @@ impl Bundle {
             setup: setup.filter(|script| !is_test_step || fetches_files(script)),
             digest: digest.finalize().to_hex().to_string(),
             mentions_metadata,
+            files,
+            locates_java,
+            expects_subfolder,
+            has_sudo_script,
             needs,
             is_legacy,
             contract,
             folder,
             scratch,
         })
+    }
+
+    /// Returns true if the permissions of files apply to a command, as on GitHub or an instructor's machine. Nothing
+    /// in a sandbox can gain rights, so a command that may use `sudo` starts with them.
+    pub(crate) fn runs_as_ordinary_user(&self, command: &[OsString]) -> bool {
+        let may_use_sudo = self.has_sudo_script || command.iter().any(|word| word.to_string_lossy().contains("sudo "));
+        matches!(self.contract, Contract::Classroom(_) | Contract::Pytest) && !self.is_legacy && !may_use_sudo
     }
 
     /// Returns the commands in the tests that may download packages.

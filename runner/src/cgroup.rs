@@ -1,5 +1,5 @@
 //! Creates a control group (cgroup) for each run, if systemd has delegated a cgroup to the runner (`Delegate=yes`). A
-//! cgroup enforces exact memory and process limits, and Java adapts to those limits.
+//! cgroup enforces exact memory and process limits.
 //!
 //! <https://systemd.io/CGROUP_DELEGATION/>
 
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::{LimitReached, Limits};
+use crate::Limits;
 
 /// The name of the leaf cgroup that holds the runner itself. A cgroup that sets limits for its children can't contain
 /// processes.
@@ -69,7 +69,6 @@ impl Cgroup {
         group.set("memory.max", limits.memory)?;
         // Ignore errors, since not every kernel has swap accounting.
         let _ = group.set("memory.swap.max", 0);
-        group.set("memory.oom.group", 1)?;
         group.set("pids.max", limits.processes)?;
         Ok(group)
     }
@@ -84,17 +83,19 @@ impl Cgroup {
         fs::write(self.0.join("cgroup.procs"), pid.to_string())
     }
 
-    /// Returns the limit that this cgroup has reached, if any.
-    pub fn limit_reached(&self) -> Option<LimitReached> {
-        let has_event = |file: &str, name: &str| {
-            let text = fs::read_to_string(self.0.join(file)).unwrap_or_default();
-            text.lines().filter_map(|line| line.split_once(' ')).any(|(key, count)| key == name && count != "0")
-        };
-        if has_event("memory.events", "oom_kill") {
-            Some(LimitReached::Memory)
-        } else {
-            has_event("pids.events", "max").then_some(LimitReached::Processes)
-        }
+    /// Returns true if the kernel has killed a process at the memory limit. It picks the largest one.
+    pub fn has_killed_for_memory(&self) -> bool {
+        self.has_event("memory.events", "oom_kill")
+    }
+
+    /// Returns true if a process or thread couldn't start because of the limit.
+    pub fn has_refused_process(&self) -> bool {
+        self.has_event("pids.events", "max")
+    }
+
+    fn has_event(&self, file: &str, name: &str) -> bool {
+        let text = fs::read_to_string(self.0.join(file)).unwrap_or_default();
+        text.lines().filter_map(|line| line.split_once(' ')).any(|(key, count)| key == name && count != "0")
     }
 }
 
@@ -134,10 +135,10 @@ mod tests {
         assert_eq!((read("run/memory.max"), read("run/pids.max")), ("5".into(), "256".into()));
         assert_eq!(read("cgroup.subtree_control"), "+memory +pids");
         assert_eq!(read("lectern-runner/cgroup.procs"), std::process::id().to_string());
-        assert_eq!(group.limit_reached(), None);
+        assert!(!group.has_refused_process() && !group.has_killed_for_memory());
         fs::write(parent.path().join("run/pids.events"), "max 3\n").unwrap();
-        assert_eq!(group.limit_reached(), Some(LimitReached::Processes));
+        assert!(group.has_refused_process());
         fs::write(parent.path().join("run/memory.events"), "oom 0\noom_kill 1\n").unwrap();
-        assert_eq!(group.limit_reached(), Some(LimitReached::Memory));
+        assert!(group.has_killed_for_memory());
     }
 }

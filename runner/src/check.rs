@@ -6,9 +6,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use lectern_cli::protection::WITHHELD_FILES;
+use lectern_cli::test_files::Layout;
 use lectern_cli::{Error, Result};
 
 use crate::environment::{Environment, OFFLINE_APT, SHARED_FOLDER};
+use crate::helper::Helper;
 use crate::history::{self, History, Unpacked};
 use crate::limits::MAX_WALL_TIME;
 use crate::machine::try_sandbox;
@@ -16,14 +19,12 @@ use crate::process::{Program, ProgramResult};
 use crate::root::{Layer, Root};
 use crate::safe_folder::Folder;
 use crate::sandbox::Mount;
-use crate::state::ScratchDir;
+use crate::state::{ScratchDir, remove};
 use crate::tools::Tools;
-use crate::{Bundle, Limits, Machine, Outcome, StateDir, System};
+use crate::{Bundle, Limits, Machine, Outcome, StateDir, System, java, overlay};
 
-/// The helper binary that checkers use to isolate a student's program from the tests.
-const CHECK_HELPER: &str = "lectern-check";
 /// The folder inside a sandbox that holds the runner's own programs. This folder is last in `PATH`.
-const PROGRAMS: &str = "/run/lectern";
+pub(crate) const PROGRAMS: &str = "/run/lectern";
 /// The folder with replacements for system programs. If there are any replacements, this folder is first in `PATH`.
 const OVERRIDES: &str = "/run/lectern/overrides";
 /// Environment variables that make pip and npm fail immediately when there is no network. The variables also let pip
@@ -43,7 +44,7 @@ pub struct Runner {
     pub(crate) machine: Machine,
     state: StateDir,
     pub(crate) system: System,
-    check_helper: Option<PathBuf>,
+    check_helper: Option<Helper>,
 }
 
 /// A student's submission to check.
@@ -73,25 +74,7 @@ impl Runner {
     /// Creates a runner that stores its environments in the `state` folder.
     pub fn new(machine: Machine, state: &Path, system: System) -> Result<Self> {
         let state = StateDir::open(state)?;
-        // Look for the helper next to this executable. Also look one folder up, because test binaries are in a
-        // subfolder.
-        let exe = std::env::current_exe().ok();
-        let candidates =
-            exe.iter().flat_map(|exe| exe.ancestors().skip(1).take(2)).map(|folder| folder.join(CHECK_HELPER));
-        let check_helper = match candidates.into_iter().find(|path| path.is_file()) {
-            // Copy the helper to the state folder, since sandboxed programs may lack access to the install folder.
-            Some(program) => {
-                let copy = state.path(format!("{CHECK_HELPER}-{}", env!("CARGO_PKG_VERSION")));
-                let content = fs::read(&program).map_err(|error| Error::io(&program, error))?;
-                if fs::read(&copy).ok().as_ref() != Some(&content) {
-                    let temp_path = state.path(format!("{CHECK_HELPER}.{}", std::process::id()));
-                    state.write(&temp_path, &content, true)?;
-                    fs::rename(&temp_path, &copy).map_err(|error| Error::io(&copy, error))?;
-                }
-                Some(copy)
-            }
-            None => None,
-        };
+        let check_helper = Helper::install(&state)?;
         Ok(Self { machine, state, system, check_helper })
     }
 
@@ -120,6 +103,9 @@ impl Runner {
             return Ok(Outcome::Failed { reason, output: String::new() });
         }
         tools.add_stand_ins(&mut stage)?;
+        if !tools.lacks("java") {
+            java::limit_heap(&mut stage)?;
+        }
         let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work)?;
         Ok(match outcome {
             Outcome::Checked(mut report) => {
@@ -159,6 +145,8 @@ pub struct Workspace<'a> {
     cache_variables: &'static [(&'static str, &'static str)],
     /// True during an approved preparation, which has network access and no student's code.
     is_online: bool,
+    /// Options to put before the image's own `JAVA_TOOL_OPTIONS`.
+    pub(crate) java_options: Option<String>,
 }
 
 /// One program to run as part of a check.
@@ -193,19 +181,15 @@ impl<'a> Workspace<'a> {
         runner.state.write(&path("apt"), OFFLINE_APT.as_bytes(), true)?;
         let root = environment.root(&runner.state, Layer::new(path("system")))?;
         let mut mounts = Vec::new();
-        let overlay = |lower: PathBuf, upper: &str, work: &str, at: &str| Mount::Overlay {
-            lower: vec![lower],
-            upper: Some((path(upper), path(work))),
-            at: at.into(),
-        };
         if bundle.contract.mounts_source() {
-            mounts.push(overlay(environment.autograder(), "autograder", "work", "/autograder"));
+            mounts.push(Mount::Overlay {
+                lower: environment.system().autograder().into_iter().chain([environment.autograder()]).collect(),
+                upper: Some((path("autograder"), path("work"))),
+                at: "/autograder".into(),
+            });
         } else {
             mounts.push(Mount::Writable { from: path("autograder"), at: "/autograder".into() });
         }
-        let program = Path::new(PROGRAMS).join(CHECK_HELPER);
-        mounts
-            .extend(runner.check_helper.iter().map(|from| Mount::ReadOnly { from: from.clone(), at: program.clone() }));
         let mut stage = Self {
             runner,
             bundle,
@@ -220,12 +204,34 @@ impl<'a> Workspace<'a> {
             has_overrides: false,
             cache_variables: environment.variables(),
             is_online: false,
+            java_options: None,
         };
+        if let Some(helper) = &runner.check_helper {
+            helper.add_to(&mut stage, environment.system())?;
+        }
         bundle.contract.prepare(&stage, work)?;
         if let Some(at) = bundle.contract.working_folder() {
             stage.mount_submission(at)?;
         }
         Ok(stage)
+    }
+
+    /// Copies the bundle into `subfolder` of the submission. Only its test files replace submitted files.
+    pub(crate) fn add_bundle_files(&self, subfolder: &str, layout: Layout, exclude: &[&str]) -> Result<()> {
+        let submission = self.autograder().join("submission");
+        let files = &self.bundle.files;
+        let replaces_all = layout == Layout::OnlyTests && !files.is_listed();
+        for path in files.replacing(layout).into_iter().filter(|_| !replaces_all && !self.bundle.is_legacy) {
+            let path = Path::new(subfolder).join(path);
+            // This replaces any submitted symlink on the way, which could lead out of the submission.
+            overlay::create_folders(&submission, path.parent().unwrap_or(Path::new("")), self.root.users())
+                .and_then(|()| remove(&submission.join(&path)))
+                .map_err(|error| Error::io(&path, error))?;
+        }
+        overlay::create_folders(&submission, Path::new(subfolder), self.root.users())
+            .map_err(|error| Error::io(subfolder, error))?;
+        let exclude = [&WITHHELD_FILES[..], exclude].concat();
+        self.state().copy(self.bundle.folder(), &submission.join(subfolder), replaces_all, &exclude)
     }
 
     /// Mounts the submission at both `at` and `/autograder/submission`.
@@ -316,6 +322,11 @@ impl<'a> Workspace<'a> {
         let mut sandbox = self.root.sandbox(directory);
         let variables = OFFLINE.iter().chain(self.cache_variables);
         sandbox.variables.extend(variables.map(|&(name, value)| (name.into(), value.into())));
+        if let Some(options) = &self.java_options {
+            let own = sandbox.variables.iter().rfind(|(name, _)| name == "JAVA_TOOL_OPTIONS");
+            let own = own.map(|(_, value)| format!(" {}", value.display())).unwrap_or_default();
+            sandbox.variables.push(("JAVA_TOOL_OPTIONS".into(), format!("{options}{own}").into()));
+        }
         for name in ["apt", "apt-get"] {
             let at = Path::new(PROGRAMS).join("bin").join(name);
             sandbox.mounts.push(Mount::ReadOnly { from: self.scratch.path().join("apt"), at });
@@ -329,6 +340,7 @@ impl<'a> Workspace<'a> {
         // All steps of a check share one overall deadline.
         limits.wall = limits.wall.min(self.time_left());
         let mut sandbox = self.sandbox(step.directory)?;
+        sandbox.obeys_permissions = !self.is_online && self.bundle.runs_as_ordinary_user(&step.command);
         sandbox.mounts.extend(self.mounts.iter().cloned());
         if self.has_overrides {
             sandbox.variables.push(("PATH".into(), format!("{OVERRIDES}:{}", self.root.path_variable()).into()));

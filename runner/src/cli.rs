@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
 use lectern_cli::args::{GLOBAL_OPTIONS, duration};
+use lectern_cli::runner::NewTestsArgs;
 use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
 use lectern_runner::{Limits, System};
@@ -61,6 +62,8 @@ pub struct Cli {
 /// The subcommands.
 #[derive(Subcommand, Debug)]
 pub enum Command {
+    /// Make tests from a solution and some inputs, and try them.
+    New(NewTestsArgs),
     /// Check one submission, without a cluster.
     Try(TryArgs),
     /// Verify tests before publishing: the solution must get full points, two runs must agree, and the starter code
@@ -118,7 +121,7 @@ pub struct ConfigArg {
 /// The arguments of `try`.
 #[derive(Args, Debug)]
 pub struct TryArgs {
-    /// A zip file, tar file or folder with tests in Gradescope, GitHub Classroom or Autolab format.
+    /// A zip file, tar file or folder with tests for pytest, Gradescope, GitHub Classroom or Autolab.
     pub bundle: PathBuf,
     /// The folder with a student's files.
     pub submission: PathBuf,
@@ -150,7 +153,7 @@ pub struct TryArgs {
 /// The arguments of `verify`.
 #[derive(Args, Debug)]
 pub struct VerifyArgs {
-    /// A zip file, tar file or folder with tests in Gradescope, GitHub Classroom or Autolab format.
+    /// A zip file, tar file or folder with tests for pytest, Gradescope, GitHub Classroom or Autolab.
     pub bundle: PathBuf,
     /// The folder with the reference solution.
     pub solution: PathBuf,

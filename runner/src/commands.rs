@@ -14,7 +14,7 @@ use lectern_runner::{
 use serde_json::json;
 
 use crate::cli::{Cli, Command, ConfigArg, TryArgs, VerifyArgs};
-use crate::{display, images, serve, verify};
+use crate::{display, images, new_tests, serve, verify};
 
 pub fn main() -> ExitCode {
     let cli: Cli = match lectern_cli::parse() {
@@ -22,6 +22,10 @@ pub fn main() -> ExitCode {
         Err(code) => return code,
     };
     let result = state_path(&cli).and_then(|state| match &cli.command {
+        Command::New(args) => {
+            let runner = Runner::new(Machine::find()?, &state, cli.system())?;
+            new_tests::run(args, &runner, cli.json).map(|()| ExitCode::SUCCESS)
+        }
         Command::Try(args) => try_bundle(&cli, args, &state),
         Command::Verify(args) => verify_bundle(&cli, args, &state),
         Command::Check => Ok(check_machine(&cli, &state)),
@@ -69,6 +73,9 @@ fn prepare(
         output::note(&format!("note: {note}"));
     }
     let system = runner.system_for(&bundle, image.map(ImageRef::from_argument).transpose()?.as_ref())?;
+    for note in system.notes().iter().filter(|_| !cli.json) {
+        output::note(&format!("note: {note}"));
+    }
     let environment = if allow_setup || runner.is_prepared(&bundle, &system, samples)? {
         runner.prepare(&bundle, &system, samples)?
     } else {

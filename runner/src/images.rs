@@ -80,6 +80,9 @@ fn install(images: &Images, args: &InstallArgs, as_json: bool) -> Result<()> {
         let mirrors = Mirrors { debian: args.debian_mirror.clone(), conda: args.conda_mirror.clone() };
         (images.install_default(&mirrors, name, args.save.as_deref())?, Some(name))
     };
+    for note in image.notes.iter().filter(|_| !as_json) {
+        output::note(&format!("note: {note}"));
+    }
     output::show(as_json, json!({"id": image.id, "pinned": image.pinned, "name": name}), || {
         let usage = if name == Some(DEFAULT_IMAGE) {
             "Restart the runner. Checkers that name no image then run in this one.".to_owned()

@@ -5,10 +5,10 @@ use std::process::Command;
 
 use lectern_cli::{Error, Result};
 
-use crate::cgroup;
 use crate::process::{Program, shell};
 use crate::root::{Layer, Root};
 use crate::{DEFAULT_IMAGE, Images, Limits, StateDir, System};
+use crate::{cgroup, user_ids};
 
 /// The oldest bubblewrap version that the runner was tried with.
 pub const MIN_BUBBLEWRAP_VERSION: (u32, u32) = (0, 8);
@@ -86,6 +86,10 @@ pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
         }
         .into(),
     });
+    if let (Ok(()), Ok(machine), Ok(state)) = (&sandbox_result, Machine::find(), StateDir::open(state)) {
+        all.push(check_capabilities(&machine, &state, system));
+        all.extend(state.users().root_on_host().map(check_user_ids));
+    }
     all.push(check_images(state));
     let group = cgroup::delegated();
     all.push(Finding {
@@ -93,7 +97,7 @@ pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
         is_met: group.is_some(),
         is_required: false,
         description: group.as_ref().map_or_else(
-            || "memory and processes are limited by this program alone, and Java sees all memory of the machine".into(),
+            || "memory and processes are limited by this program alone".into(),
             |group| group.display().to_string(),
         ),
         advice: if group.is_some() {
@@ -104,6 +108,32 @@ pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
         },
     });
     all
+}
+
+/// Checks that the sandbox's root has its capabilities. An `AppArmor` profile for bubblewrap can deny them.
+fn check_capabilities(machine: &Machine, state: &StateDir, system: &System) -> Finding {
+    let script = "(umask 777; echo it works > locked) && read -r line < locked && echo $line > file";
+    let is_met = try_script(machine, state, system, script).is_ok();
+    let (description, advice) = if is_met {
+        ("tests can act as root in their sandbox", "")
+    } else {
+        ("denied, so tests can't install packages or switch users", "see \"AppArmor\" in docs/operating/runners.md")
+    };
+    Finding { name: "capabilities", is_met, is_required: false, description: description.into(), advice: advice.into() }
+}
+
+/// Checks that no account can use the sandboxes' user IDs, and so change images and prepared tests.
+fn check_user_ids(base: u32) -> Finding {
+    let subuid = std::fs::read_to_string("/etc/subuid").unwrap_or_default();
+    let other = user_ids::other_user(&subuid, base);
+    let shared = other.map(|name| format!(", which /etc/subuid also gives to {name}")).unwrap_or_default();
+    Finding {
+        name: "user ids",
+        is_met: other.is_none(),
+        is_required: false,
+        description: format!("{base} to {}{shared}", base + user_ids::COUNT - 1),
+        advice: other.map(|_| "see \"User ids\" in docs/operating/runners.md".into()).unwrap_or_default(),
+    }
 }
 
 /// Checks whether the default image is installed.
@@ -150,11 +180,16 @@ fn check_helpers() -> Finding {
 
 /// Runs a test program in a sandbox with an overlay mount, as a real check would.
 pub(crate) fn try_sandbox(machine: &Machine, state: &StateDir, system: &System) -> Result<()> {
+    try_script(machine, state, system, "echo it works > file")
+}
+
+/// Runs a script that must write `it works` to `file`.
+fn try_script(machine: &Machine, state: &StateDir, system: &System, script: &str) -> Result<()> {
     let scratch = state.create_scratch()?;
     let root = Root::new(state, system, &[], Layer::new(scratch.path().join("system")))?;
     let ended = Program {
         sandbox: &root.sandbox("/tmp"),
-        command: shell("echo it works > file"),
+        command: shell(script),
         input: Vec::new(),
         merge_stderr: true,
         users: root.users(),

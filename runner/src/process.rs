@@ -1,7 +1,7 @@
 //! Starts a program in a sandbox, enforces its limits, and reports how it ended.
 //!
-//! If the runner is root, the sandbox's users map to unused host user IDs: user 0 inside is [`SANDBOX_BASE_UID`]
-//! outside. Tests can then start students' programs as a different user. If the runner is not root, the sandbox has a
+//! If the runner is root, the sandbox's users map to unused host user IDs, which [`user_ids`]
+//! chooses. Tests can then start students' programs as a different user. If the runner is not root, the sandbox has a
 //! single user, which maps to the runner's user.
 
 use std::ffi::{OsStr, OsString};
@@ -21,12 +21,8 @@ use crate::overlay::Overlays;
 use crate::safe_folder::{Folder, Size};
 use crate::sandbox::Sandbox;
 use crate::usage::{self, Usage};
-use crate::{Captured, LimitReached, Limits};
+use crate::{Captured, LimitReached, Limits, seccomp, user_ids};
 
-/// The host user ID of the sandbox's user 0, when the runner is root.
-pub const SANDBOX_BASE_UID: u32 = 100_000;
-/// The number of user IDs mapped into the sandbox, when the runner is root.
-pub const SANDBOX_UID_COUNT: u32 = 65_536;
 /// The maximum interval between checks of a run's resource usage.
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval between checks of a run's disk usage.
@@ -50,8 +46,8 @@ exec setpriv --reuid 0 --regid 0 "$groups" "$@" 3>>"$0""#;
 /// How user IDs in a sandbox map to user IDs on the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UserMapping {
-    /// Maps to a range of IDs that the host doesn't use. Requires root.
-    Shifted,
+    /// Maps to the range of IDs that starts with this one. Requires root.
+    Shifted(u32),
     /// Maps each ID to itself. The only privilege that this grants on the host is file access. Used to install
     /// packages.
     Identity,
@@ -60,15 +56,10 @@ pub enum UserMapping {
 }
 
 impl UserMapping {
-    /// Returns the mapping for untrusted programs.
-    pub fn unprivileged() -> Self {
-        if rustix::process::getuid().is_root() { Self::Shifted } else { Self::CurrentUser }
-    }
-
     /// Returns the host ID of the sandbox's root user and group, or `None` if they are the runner's own.
     pub fn root_on_host(self) -> Option<u32> {
         match self {
-            Self::Shifted => Some(SANDBOX_BASE_UID),
+            Self::Shifted(base) => Some(base),
             Self::Identity => Some(0),
             Self::CurrentUser => None,
         }
@@ -104,7 +95,7 @@ pub struct Program<'a> {
 pub struct ProgramResult {
     /// The exit code, or 128 plus the signal number if a signal killed the program.
     pub code: i32,
-    /// The limit that stopped the program, if any.
+    /// The limit that stopped the program, or one of its processes.
     pub limit_reached: Option<LimitReached>,
     /// The captured stdout, including stderr if the two were merged.
     pub output: Captured,
@@ -158,10 +149,17 @@ impl Program<'_> {
         let mut command = Command::new("unshare");
         command.args(["--user", "--mount", "--keep-caps", "bash", "-c", LAUNCH_SCRIPT]).arg(status).arg(groups);
         let overlays = Overlays::prepare(self.sandbox, self.scratch_dir, self.users)?;
-        let mount = format!("cd \"$0\"\n{}cd /\nexec prlimit \"$@\"", overlays.script);
+        let filter = overlays.folder.join("seccomp");
+        fs::write(&filter, seccomp::filter())?;
+        self.users.give_to_root(&filter)?;
+        let mount = format!("cd \"$0\"\n{}exec 4<seccomp\ncd /\nexec prlimit \"$@\"", overlays.script);
         command.args(["sh", "-ec", &mount]).arg(&overlays.folder);
         command.args(resource_limits(self.limits)).arg(bubblewrap);
-        command.args(["--json-status-fd", "3"]).args(overlays.sandbox.arguments()).arg("--").args(&self.command);
+        command
+            .args(["--json-status-fd", "3", "--seccomp", "4"])
+            .args(overlays.sandbox.arguments())
+            .arg("--")
+            .args(&self.command);
         command.current_dir("/").stdin(Stdio::piped()).env("LC_ALL", "C.UTF-8");
         command.stderr(if self.merge_stderr { output_end.try_clone()? } else { errors_end }).stdout(output_end);
         let child = command.spawn()?;
@@ -183,8 +181,8 @@ impl Program<'_> {
         }
         let (user, group) = (rustix::process::getuid().as_raw(), rustix::process::getgid().as_raw());
         let map = |own: u32| match self.users {
-            UserMapping::Shifted => format!("0 {SANDBOX_BASE_UID} {SANDBOX_UID_COUNT}\n"),
-            UserMapping::Identity => format!("0 0 {SANDBOX_UID_COUNT}\n"),
+            UserMapping::Shifted(base) => format!("0 {base} {}\n", user_ids::COUNT),
+            UserMapping::Identity => format!("0 0 {}\n", user_ids::COUNT),
             UserMapping::CurrentUser => format!("0 {own} 1\n"),
         };
         if self.users == UserMapping::CurrentUser {
@@ -238,6 +236,8 @@ fn resource_limits(limits: &Limits) -> Vec<OsString> {
 }
 
 /// Polls until the program exits or reaches a limit. Returns the limit that was reached, if any.
+///
+/// At the memory limit, only the largest processes are killed, so that a checker can go on to its next test.
 fn watch(
     child: &mut Child,
     limits: &Limits,
@@ -246,31 +246,37 @@ fn watch(
 ) -> io::Result<Option<LimitReached>> {
     let (began, mut last_disk_check) = (Instant::now(), Instant::now());
     let files = Folder::open(scratch_dir)?;
+    let mut memory_limit = None;
     loop {
         // Poll more often at first, since most runs are short.
         thread::sleep(MAX_POLL_INTERVAL.min(began.elapsed() / 4 + Duration::from_millis(1)));
         let status = child.try_wait()?;
-        let cgroup_limit = group.and_then(Cgroup::limit_reached);
-        if let Some(status) = status {
-            // Ignore the limit if the checker succeeded. The student's program may have hit the limit, and the checker
-            // may have handled that.
-            return Ok(cgroup_limit.filter(|_| !status.success()));
+        let process_limit = group.is_some_and(Cgroup::has_refused_process).then_some(LimitReached::Processes);
+        if group.is_some_and(Cgroup::has_killed_for_memory) {
+            memory_limit = Some(LimitReached::Memory);
         }
-        if cgroup_limit.is_some() {
-            return Ok(cgroup_limit);
+        if let Some(status) = status {
+            // A checker that succeeded has handled a program that couldn't start more processes.
+            return Ok(memory_limit.or(process_limit.filter(|_| !status.success())));
+        }
+        if process_limit.is_some() {
+            return Ok(process_limit);
         }
         let usage = Usage::measure(child.id());
         if usage.cpu >= limits.cpu {
             return Ok(Some(LimitReached::Cpu(limits.cpu)));
         }
         if began.elapsed() >= limits.wall {
-            return Ok(Some(LimitReached::Wall(limits.wall)));
+            return Ok(memory_limit.or(Some(LimitReached::Wall(limits.wall))));
         }
         if usage.processes >= limits.processes {
             return Ok(Some(LimitReached::Processes));
         }
-        if limits.memory != u64::MAX && usage.exceeds_memory(limits.memory) {
-            return Ok(Some(LimitReached::Memory));
+        if limits.memory != u64::MAX && group.is_none() {
+            for id in usage.over_memory_limit(limits.memory) {
+                kill(id);
+                memory_limit = Some(LimitReached::Memory);
+            }
         }
         if limits.disk != u64::MAX && last_disk_check.elapsed() > DISK_POLL_INTERVAL {
             if let Some(reached) = check_disk_limit(files.size()?, limits) {
@@ -292,13 +298,18 @@ fn check_disk_limit(size: Size, limits: &Limits) -> Option<LimitReached> {
 fn kill_and_wait(child: &mut Child) -> io::Result<ExitStatus> {
     if child.try_wait()?.is_none() {
         // Killing the sandbox's init process makes the kernel kill all other processes in the sandbox.
-        let first = usage::children(child.id()).into_iter().filter_map(|id| Pid::from_raw(i32::try_from(id).ok()?));
-        for first in first.filter_map(|id| pidfd_open(id, PidfdFlags::empty()).ok()) {
-            let _ = pidfd_send_signal(first, Signal::KILL);
-        }
+        usage::children(child.id()).into_iter().for_each(kill);
         child.kill()?;
     }
     child.wait()
+}
+
+/// Kills a process, unless it has ended.
+fn kill(id: u32) {
+    let pid = i32::try_from(id).ok().and_then(Pid::from_raw);
+    if let Some(process) = pid.and_then(|pid| pidfd_open(pid, PidfdFlags::empty()).ok()) {
+        let _ = pidfd_send_signal(process, Signal::KILL);
+    }
 }
 
 fn exit_code(status: ExitStatus) -> i32 {

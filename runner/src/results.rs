@@ -1,5 +1,6 @@
 //! The outcome of a check: test results with exact scores, and their visibility to students.
 
+pub use lectern_cli::classroom::parse_points;
 use lectern_grading::points as decimal;
 use serde_json::{Map, Value, json};
 
@@ -193,16 +194,6 @@ impl Outcome {
             Self::Failed { reason, output } => json!({"outcome": "failed", "reason": reason, "output": output}),
         }
     }
-}
-
-/// Parses a JSON number or string as points, rounded to ten-thousandths of a point.
-pub fn parse_points(value: &Value) -> Option<i64> {
-    let number = match value {
-        Value::Number(number) => number.as_f64()?,
-        Value::String(text) => text.trim().parse().ok()?,
-        _ => return None,
-    };
-    decimal::parse(&format!("{number:.4}")).ok()
 }
 
 /// Describes the first difference between two outcomes for the same submission. Returns `None` if they agree.

@@ -60,7 +60,7 @@ impl Root {
     /// Creates a root file system by stacking `layers`, lowest first, on `system`. All changes go to the layer
     /// `writes`. They only count towards the disk limit if that layer is inside the program's scratch folder.
     pub fn new(state: &StateDir, system: &System, layers: &[Layer], writes: Layer) -> Result<Self> {
-        Self::create(state, system, layers, writes, UserMapping::unprivileged())
+        Self::create(state, system, layers, writes, state.users())
     }
 
     /// Creates a root file system in which `setup.sh` can install packages.
@@ -68,8 +68,8 @@ impl Root {
     /// Without an image, the system files belong to the host's root user, and no other user can replace them. So in
     /// that case, a runner that runs as root keeps the host's user IDs instead of mapping them to unprivileged ones.
     pub fn for_setup(state: &StateDir, system: &System, writes: Layer) -> Result<Self> {
-        let users = match (UserMapping::unprivileged(), system) {
-            (UserMapping::Shifted, System::Host | System::Folder(_)) => UserMapping::Identity,
+        let users = match (state.users(), system) {
+            (UserMapping::Shifted(_), System::Host | System::Folder(_)) => UserMapping::Identity,
             (users, _) => users,
         };
         Self::create(state, system, &[], writes, users)
@@ -125,7 +125,7 @@ impl Root {
         let mut variables: Vec<(String, OsString)> = defaults.map(|(name, value)| (name.into(), value.into())).into();
         variables.extend(self.variables.iter().map(|(name, value)| (name.clone(), value.into())));
         variables.push(("PATH".into(), self.path_variable().into()));
-        Sandbox { mounts, variables, directory: directory.into(), network: false }
+        Sandbox { mounts, variables, directory: directory.into(), ..Sandbox::default() }
     }
 
     /// Returns the settings for a sandbox that shares the host's network. Only approved scripts may run in it.

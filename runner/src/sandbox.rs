@@ -49,6 +49,8 @@ pub struct Sandbox {
     pub directory: PathBuf,
     /// Whether the program can use the host's network. Only true for an approved `setup.sh`.
     pub network: bool,
+    /// Whether the permissions of files apply to the sandbox's root, as they do to an ordinary user.
+    pub obeys_permissions: bool,
 }
 
 impl Mount {
@@ -78,8 +80,11 @@ impl Sandbox {
             add(&["--share-net"]);
         }
         add(&["--cap-drop", "ALL"]);
-        for capability in ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID"] {
+        for capability in ["CHOWN", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID"] {
             add(&["--cap-add", &format!("CAP_{capability}")]);
+        }
+        if !self.obeys_permissions {
+            add(&["--cap-add", "CAP_DAC_OVERRIDE"]);
         }
         add(&["--proc", "/proc", "--dev", "/dev", "--remount-ro", "/dev"]);
         if Path::new(UNREADABLE_FOLDER).is_dir() {

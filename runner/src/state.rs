@@ -14,8 +14,9 @@ use rustix::fs::FileType;
 use ulid::Ulid;
 
 use crate::limits::{MAX_DEPTH, MAX_FILES};
-use crate::process::{SANDBOX_BASE_UID, SANDBOX_UID_COUNT};
+use crate::process::UserMapping;
 use crate::safe_folder::Folder;
+use crate::user_ids;
 
 /// The maximum size of a folder that `StateDir::copy` accepts, in bytes.
 const MAX_COPY_BYTES: u64 = 2 << 30;
@@ -44,7 +45,8 @@ impl StateDir {
         let io_error = |error| Error::io(&folder, error);
         fs::create_dir_all(folder.join("runs")).map_err(io_error)?;
         fs::create_dir_all(folder.join("environments")).map_err(io_error)?;
-        let owner = rustix::process::getuid().is_root().then_some(SANDBOX_BASE_UID);
+        let current_owner = fs::metadata(&folder).map_err(io_error)?.uid();
+        let owner = rustix::process::getuid().is_root().then(|| user_ids::base(current_owner));
         if let Some(owner) = owner {
             let is_closed = |folder: &&Path| fs::metadata(folder).is_ok_and(|metadata| metadata.mode() & 0o001 == 0);
             if let Some(closed) = folder.ancestors().skip(1).find(is_closed) {
@@ -70,6 +72,11 @@ impl StateDir {
         // Release 0.2.0 cached students' work here.
         remove(&folder.join("downloads")).map_err(io_error)?;
         Ok(Self { folder, owner })
+    }
+
+    /// Returns the mapping of user IDs for untrusted programs.
+    pub(crate) fn users(&self) -> UserMapping {
+        self.owner.map_or(UserMapping::CurrentUser, UserMapping::Shifted)
     }
 
     /// Returns the path of `name` inside the state folder.
@@ -126,8 +133,8 @@ impl StateDir {
         }
         let metadata = fs::symlink_metadata(path)?;
         let shift = |id: u32| match id {
-            0..SANDBOX_UID_COUNT => Some(id + base_uid),
-            _ if (base_uid..base_uid + SANDBOX_UID_COUNT).contains(&id) => Some(id),
+            0..user_ids::COUNT => Some(id + base_uid),
+            _ if (base_uid..base_uid + user_ids::COUNT).contains(&id) => Some(id),
             // This ID is outside the sandbox's range and may belong to a real host user, so use the sandbox's root
             // instead.
             _ => Some(base_uid),

@@ -112,6 +112,17 @@ impl System {
         if let Self::Image(image) = self { Some(&image.pinned) } else { None }
     }
 
+    /// Returns the settings of an image that the runner ignores.
+    pub fn notes(&self) -> &[String] {
+        if let Self::Image(image) = self { &image.notes } else { &[] }
+    }
+
+    /// Returns the image's own `/autograder`, where images for Gradescope keep data. A symlink could lead to the host.
+    pub(crate) fn autograder(&self) -> Option<PathBuf> {
+        let Self::Image(image) = self else { return None };
+        Some(image.root.join("autograder")).filter(|path| !path.is_symlink() && path.is_dir())
+    }
+
     fn root(&self) -> &Path {
         match self {
             Self::Host => Path::new("/"),
@@ -160,7 +171,7 @@ impl System {
                 for folder in &folders {
                     copy_skeleton(&folder.path, &staged.join("skeletons").join(&folder.name), SKELETON_DEPTH)?;
                 }
-                if users == UserMapping::Shifted {
+                if matches!(users, UserMapping::Shifted(_)) {
                     state.shift_owners(&staged)?;
                 }
                 fs::create_dir_all(state.path("systems"))?;

@@ -61,21 +61,31 @@ impl Usage {
         usage
     }
 
-    /// Returns true if the processes together use more than `limit` bytes of memory.
-    pub fn exceeds_memory(&self, limit: u64) -> bool {
+    /// Returns the largest processes, as many as must end for the rest to fit into `limit` bytes of memory.
+    pub fn over_memory_limit(&self, limit: u64) -> Vec<u32> {
         // Check the resident set size (RSS) first because it is cheap to read. The proportional set size (PSS) is
         // slower to read but exact, since it counts shared memory only once.
-        self.memory("status", &["RssAnon:", "RssShmem:"]) > limit
-            && self.memory("smaps_rollup", &["Pss_Anon:", "Pss_Shmem:"]) > limit
+        if self.memory("status", &["RssAnon:", "RssShmem:"]).iter().map(|(bytes, _)| bytes).sum::<u64>() <= limit {
+            return Vec::new();
+        }
+        let mut sizes = self.memory("smaps_rollup", &["Pss_Anon:", "Pss_Shmem:"]);
+        sizes.sort_unstable();
+        let mut total = 0;
+        let is_over = |(bytes, id): (u64, u32)| {
+            total += bytes;
+            (total > limit).then_some(id)
+        };
+        sizes.into_iter().filter_map(is_over).collect()
     }
 
-    fn memory(&self, file: &str, fields: &[&str]) -> u64 {
+    /// Returns the bytes and the PID of each process.
+    fn memory(&self, file: &str, fields: &[&str]) -> Vec<(u64, u32)> {
         let kib = |id: &u32| {
             let text = fs::read_to_string(format!("/proc/{id}/{file}")).unwrap_or_default();
             let values = text.lines().filter_map(|line| fields.iter().find_map(|field| line.strip_prefix(field)));
             values.filter_map(|value| value.trim().trim_end_matches(" kB").parse::<u64>().ok()).sum::<u64>()
         };
-        self.pids.iter().map(kib).sum::<u64>().saturating_mul(1024)
+        self.pids.iter().map(|id| (kib(id).saturating_mul(1024), *id)).collect()
     }
 }
 
@@ -110,6 +120,7 @@ mod tests {
     #[test]
     fn measures_current_process() {
         let usage = Usage::measure(std::process::id());
-        assert!(usage.processes > 0 && usage.exceeds_memory(1) && !usage.exceeds_memory(1 << 50), "{usage:?}");
+        assert!(usage.over_memory_limit(1).contains(&std::process::id()), "{usage:?}");
+        assert!(usage.processes > 0 && usage.over_memory_limit(1 << 50).is_empty(), "{usage:?}");
     }
 }

@@ -184,3 +184,25 @@ fn pinned_image_is_unchanged_when_its_tag_moves() {
     drop(registry);
     assert_eq!(fixture.check(&["--image", pinned]).log(), "first\n");
 }
+
+/// The image also lacks libraries that `lectern-check` needs.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn zstd_image_keeps_its_autograder_folder() {
+    let (fixture, _) = with_image("cat data copy; echo submission/*; lectern-check student greet");
+    let extend = "mkdir -p extra/submission; echo 144 | tee extra/data > extra/submission/sample
+        umoci insert --rootless --image layout:tiny extra /autograder
+        skopeo copy --quiet --dest-compress --dest-compress-format zstd oci:layout:tiny oci-archive:zstd.tar
+        grep -q tar+zstd zstd.tar";
+    assert!(Command::new("sh").args(["-ec", extend]).current_dir(fixture.path("image")).status().unwrap().success());
+    let file = fixture.path("image/zstd.tar").display().to_string();
+    let run = fixture.bundle("setup.sh", "cat data > copy").check(&["--image", &file, "--allow-setup"]);
+    assert_eq!(run.log(), "144\n144\nsubmission/*\nhello\n");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn relative_paths_of_setup_are_also_at_the_top() {
+    let fixture = Fixture::new().autograder("cat /made/a /autograder/made/a > results/a.tap");
+    assert_eq!(fixture.bundle("setup.sh", "mkdir made; echo ok > made/a").check(&["--allow-setup"]).score(), "2");
+}

@@ -56,14 +56,18 @@ fn fork_bomb_is_stopped_by_process_limit() {
 fn memory_limit_covers_all_processes() {
     // Each process holds 40 MB, which is under the limit. All eight together exceed it.
     let script =
-        "keep() { local text; printf -v text '%040000000d' 1; sleep 600; }; for _ in {1..8}; do keep & done; wait";
-    assert_stopped(&check(script, &["--memory", "128"]), "memory");
+        "keep() { local text; printf -v text '%040000000d' 1; sleep 600; }; for _ in {1..8}; do keep & done; wait -n";
+    assert_eq!(check(script, &["--memory", "128"]).run_info["limit"], "memory");
 }
 
 #[test]
 #[ignore = "needs bubblewrap"]
-fn memory_limit_stops_single_large_allocation() {
-    assert_stopped(&check("dd if=/dev/zero bs=2G count=1 | sleep 600", &["--memory", "128"]), "memory");
+fn memory_limit_kills_only_the_largest_process() {
+    let greedy = "dd if=/dev/zero of=/dev/null bs=2G";
+    let run = check(greedy, &["--memory", "128"]);
+    assert_eq!((run.score(), &run.run_info["limit"]), ("1", &json!("memory")));
+    let without_result = Fixture::new().autograder(&format!("{greedy}; true"));
+    assert_stopped(&without_result.check(&["--memory", "128"]), "memory");
 }
 
 #[test]
@@ -247,4 +251,28 @@ fn deeply_nested_folders_stop_the_run() {
     let said = fixture.check(&[]);
     assert_eq!(said.score(), "0");
     assert!(said.last_line.contains("over 256 levels deep"), "{}", said.last_line);
+}
+
+/// Without the filter, `unshare(0)` succeeds and does nothing.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn seccomp_denies_calls_but_not_debugging_tools() {
+    if !crate::first_tests::system_can("command -v valgrind") {
+        return crate::skip::skip("this machine has no valgrind");
+    }
+    let code = "#include <stdlib.h>\nint unshare(int);\nint main() { for (int i = 0; i < 9; i++) malloc(9); return -unshare(0); }";
+    let script = "cd submission; gcc -w a.c && ./a.out; echo $?; valgrind ./a.out 2>&1 | grep -o 'definitely lost'
+                  gcc -w -fsanitize=address,undefined a.c && setarch -R ./a.out 2>&1 | grep -o 'detected memory leaks'";
+    let run = Fixture::new().autograder(RUN).submission("main.sh", script).submission("a.c", code).check(&[]);
+    assert_eq!(run.log(), "1\ndefinitely lost\ndetected memory leaks\n");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn permissions_apply_to_classroom_tests_without_sudo() {
+    let list = json!({"tests": [
+        {"name": "user", "run": "touch f && chmod 0 f && ! cat f", "points": 1},
+        {"name": "root", "run": "sudo cat f", "points": 2},
+    ]});
+    assert_eq!(Fixture::new().bundle("autograding.json", &list.to_string()).check(&[]).score(), "3");
 }

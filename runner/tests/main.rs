@@ -4,6 +4,7 @@
 
 mod common;
 mod contracts;
+mod first_tests;
 mod images;
 mod isolation;
 mod preparation;

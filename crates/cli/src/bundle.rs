@@ -1,20 +1,23 @@
 //! Prepares an assignment's test bundle for runners. The source is a zip file, a tar file or a folder. The last two
 //! are zipped first.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use lectern_client::LocalFile;
-use lectern_proto::v1::CheckerSettings;
+use lectern_grading::points::POINT;
+use lectern_proto::v1::{self, CheckerSettings, TotalSource};
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
+use crate::classroom::declared_total;
 use crate::protection::{Judge, Protection};
 use crate::scratch::Scratch;
+use crate::test_files::{Layout, TestFiles};
 use crate::zip_file::{check_size, decode_entry_name, is_os_metadata};
-use crate::{Error, Result, line_ends};
+use crate::{Error, Result, Session, line_ends, text};
 
 /// The files that identify a Gradescope, Autolab or GitHub Classroom test bundle.
 const ENTRY_POINTS: [&str; 6] = [
@@ -68,6 +71,10 @@ pub struct Bundle {
     pub reads_metadata: bool,
     /// True if the tests seem to report values for a leaderboard.
     has_leaderboard: bool,
+    /// The score for passing every test, if the files declare it.
+    pub declared_total: Option<i64>,
+    /// Notes on which files replace a student's copies.
+    file_notes: Vec<String>,
 }
 
 impl Bundle {
@@ -98,6 +105,35 @@ impl Bundle {
         LocalFile::named(&self.zip, lectern_proto::PUBLIC_TESTS)
     }
 
+    /// Makes the declared points the total of the checker that `request` sets. An existing checker keeps a total that
+    /// didn't come from its tests. Returns a warning if the total may then be wrong.
+    pub async fn propose_total(
+        &self,
+        request: &mut v1::SetCheckerRequest,
+        session: &Session,
+    ) -> Result<Option<String>> {
+        if request.total.or(request.solution_max_score).is_some() {
+            return Ok(None);
+        }
+        let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
+        let before = if request.base_version == 0 { None } else { session.call(get).await?.checker };
+        let advice = "To change it, use `checker set --total`.";
+        Ok(match (before.map(|it| (it.total_source(), it.total)), self.declared_total) {
+            (None, declared) | (Some((TotalSource::Solution, _)), declared @ Some(_)) => {
+                request.solution_max_score = declared;
+                None
+            }
+            (Some((TotalSource::Solution, total)), None) => {
+                Some(format!("The total stays {}, the maximum of the earlier tests. {advice}", text::points(total)))
+            }
+            (Some((TotalSource::Assignment, total)), Some(declared)) if declared != total => Some(format!(
+                "The tests have {}, but the total is the assignment's points. {advice}",
+                text::with_points(declared)
+            )),
+            _ => None,
+        })
+    }
+
     /// Returns warnings for the instructor about unprotected tests, an unapproved setup script, or a missing git history.
     pub fn warnings(&self, settings: &CheckerSettings) -> Vec<String> {
         let mut warnings = Vec::new();
@@ -117,7 +153,11 @@ impl Bundle {
             warnings.push("The tests seem to report values for a leaderboard. Lectern has none, and drops them.");
         }
         let exposure = (!self.best_protection.is_enforced()).then(|| self.best_protection.describe());
-        exposure.into_iter().chain(warnings.into_iter().map(str::to_owned)).collect()
+        exposure
+            .into_iter()
+            .chain(warnings.into_iter().map(str::to_owned))
+            .chain(self.file_notes.iter().cloned())
+            .collect()
     }
 
     fn read(zip: PathBuf, display_path: &Path, packed: Option<Scratch>) -> Result<Self> {
@@ -127,15 +167,12 @@ impl Bundle {
         check_size(&mut archive, MAX_FILES).map_err(unusable)?;
         let (mut names, mut reads_history) = (Vec::new(), false);
         let (mut reads_metadata, mut has_leaderboard) = (false, false);
-        for index in 0..archive.len() {
+        let (mut files, mut texts) = (TestFiles::default(), BTreeMap::new());
+        for (index, name) in list_files(&mut archive).map_err(|error| unusable(error.to_string()))? {
             let entry = archive.by_index(index).map_err(|error| unusable(error.to_string()))?;
-            let name = decode_entry_name(entry.name_raw());
-            if entry.is_dir() || is_os_metadata(&name) {
-                continue;
-            }
+            let mut content = Vec::new();
             reads_metadata |= entry.size() > MAX_SCRIPT_BYTES || LIBRARY_ENDINGS.iter().any(|end| name.ends_with(end));
             if entry.size() <= MAX_SCRIPT_BYTES {
-                let mut content = Vec::new();
                 entry
                     .take(MAX_SCRIPT_BYTES)
                     .read_to_end(&mut content)
@@ -146,20 +183,42 @@ impl Bundle {
                 reads_history =
                     reads_history || (!name.contains(".git/") && HISTORY_COMMANDS.into_iter().any(contains));
             }
+            let text = String::from_utf8_lossy(&content);
+            files.add(&name, &text);
+            if ENTRY_POINTS.contains(&name.as_str()) {
+                texts.insert(name.clone(), text.into_owned());
+            }
             names.push(name);
         }
-        let names = strip_top_folder(names);
         let has = |name: &str| names.iter().any(|entry_name| entry_name == name);
         // Autolab accepts a makefile of any name, so some labs call theirs `Makefile`.
         let autolab = (has("autograde.tar") && has("Makefile")).then_some(AUTOLAB);
-        let Some(entry_point) = ENTRY_POINTS.iter().position(|name| has(name)).or(autolab) else {
-            return Err(unusable(format!("it has none of the files {}", ENTRY_POINTS[..4].join(", "))));
+        let (judge, layout, declared_total) = match ENTRY_POINTS.iter().position(|name| has(name)).or(autolab) {
+            Some(..FIRST_COMMAND_LIST) => (Judge::Sandbox, None, None),
+            Some(_) => {
+                let (layout, total) = read_classroom(&texts);
+                (Judge::Runner, Some(layout), total)
+            }
+            None if files.pytest_functions.is_empty() => {
+                return Err(unusable(format!(
+                    "it has no pytest tests, and none of the files {}. To make tests from a solution, run `checker new`",
+                    ENTRY_POINTS[..4].join(", ")
+                )));
+            }
+            None => {
+                let total = files.pytest_functions.values().map(|count| i64::from(*count) * POINT).sum();
+                (Judge::Sandbox, Some(Layout::Pytest), Some(total))
+            }
         };
-        let judge = if entry_point < FIRST_COMMAND_LIST { Judge::Sandbox } else { Judge::Runner };
+        if layout.is_some() {
+            files.validate()?;
+        }
         let setup_digest = crate::preparation::digest(&zip)?;
         let reads_metadata = reads_metadata && has(ENTRY_POINTS[0]);
         Ok(Self {
             setup_digest,
+            declared_total,
+            file_notes: layout.map(|layout| files.describe(layout)).unwrap_or_default(),
             zip,
             _packed: packed,
             reads_metadata,
@@ -171,15 +230,35 @@ impl Bundle {
     }
 }
 
-/// Strips the top-level folder from all names, if the tests were zipped together with their enclosing folder.
-fn strip_top_folder(names: Vec<String>) -> Vec<String> {
-    let is_entry_point = |name: &String| ENTRY_POINTS.contains(&name.as_str());
+/// Returns the length of the top-level folder's prefix, if the tests were zipped together with their enclosing folder.
+fn top_folder_length(names: &[&str]) -> usize {
     let folder = names.first().and_then(|name| name.split_once('/')).map(|(folder, _)| format!("{folder}/"));
-    match folder {
-        Some(folder) if !names.iter().any(is_entry_point) && names.iter().all(|name| name.starts_with(&folder)) => {
-            names.iter().map(|name| name[folder.len()..].to_owned()).collect()
+    let encloses = |folder: &String| names.iter().all(|name| name.starts_with(folder) && !ENTRY_POINTS.contains(name));
+    folder.filter(encloses).map_or(0, |folder| folder.len())
+}
+
+/// Returns the index and the path of each file of a bundle.
+fn list_files(archive: &mut ZipArchive<File>) -> zip::result::ZipResult<Vec<(usize, String)>> {
+    let mut files = Vec::new();
+    for index in 0..archive.len() {
+        let entry = archive.by_index_raw(index)?;
+        let name = decode_entry_name(entry.name_raw());
+        if !entry.is_dir() && !is_os_metadata(&name) {
+            files.push((index, name));
         }
-        _ => names,
+    }
+    let skipped = top_folder_length(&files.iter().map(|(_, name)| name.as_str()).collect::<Vec<_>>());
+    Ok(files.into_iter().map(|(index, name)| (index, name[skipped..].to_owned())).collect())
+}
+
+/// Returns the layout and the declared total of GitHub Classroom's tests. `texts` has those of the [`ENTRY_POINTS`].
+fn read_classroom(texts: &BTreeMap<String, String>) -> (Layout, Option<i64>) {
+    let [_, _, list, workflow, repository_list, repository_workflow] =
+        ENTRY_POINTS.map(|name| texts.get(name).map(|text| text.trim_start_matches('\u{feff}')));
+    if list.or(workflow).is_some() {
+        (Layout::OnlyTests, declared_total(workflow, list.or(repository_list)))
+    } else {
+        (Layout::Repository, declared_total(repository_workflow, repository_list))
     }
 }
 

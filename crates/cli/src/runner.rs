@@ -12,6 +12,44 @@ const PROGRAM: &str = "lectern-runner";
 /// Part of the error for a missing runner.
 pub const NOT_INSTALLED: &str = "it is not installed";
 
+/// The arguments of `checker new` and `lectern-runner new`.
+#[derive(clap::Args, Debug)]
+pub struct NewTestsArgs {
+    /// Your solution in Python, C or Java: a file or a folder. Students must use the same file names.
+    pub solution: PathBuf,
+    /// Files with the standard input of one test each, or folders of such files.
+    #[arg(required = true)]
+    pub inputs: Vec<PathBuf>,
+    /// The folder for the tests.
+    #[arg(long, value_name = "DIR", default_value = "tests")]
+    pub output: PathBuf,
+    /// The shell command that starts the program, in any language.
+    #[arg(long, value_name = "COMMAND")]
+    pub run: Option<String>,
+    /// The shell command that compiles the program.
+    #[arg(long, value_name = "COMMAND", requires = "run")]
+    pub build: Option<String>,
+    /// Run the solution in this image. Give the same one to `checker set`.
+    #[arg(long)]
+    pub image: Option<String>,
+    /// Replace the folder's autograding.json.
+    #[arg(long)]
+    pub force: bool,
+}
+
+impl NewTestsArgs {
+    /// Returns the command line that makes the tests.
+    pub fn command(&self, as_json: bool) -> Command {
+        let mut command = command("new", None);
+        for (name, value) in [("run", &self.run), ("build", &self.build), ("image", &self.image)] {
+            command.args(value.iter().map(|value| format!("--{name}={value}")));
+        }
+        command.args(self.force.then_some("--force")).args(as_json.then_some("--json"));
+        command.arg("--output").arg(&self.output).arg("--").arg(&self.solution).args(&self.inputs);
+        command
+    }
+}
+
 /// Builds the command line for a runner subcommand, passing on the given resource limits. Uses the runner next to the
 /// current executable if there is one, and otherwise the runner on `PATH`.
 pub fn command(subcommand: &str, limits: Option<v1::CheckLimits>) -> Command {

@@ -1,15 +1,17 @@
-//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom and Autolab. Each follows the
-//! documentation of the original system.
+//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom, Autolab and pytest. Each
+//! follows the documentation of the original system.
 
 pub(crate) mod autolab;
 mod classroom;
 pub(crate) mod formats;
 mod gradescope;
+pub(crate) mod pytest;
 mod reports;
 mod size;
 
 use std::path::Path;
 
+use lectern_cli::classroom::parse_yaml;
 use lectern_cli::protection::Judge;
 use lectern_cli::{Error, Result};
 
@@ -22,7 +24,7 @@ pub use gradescope::parse as parse_results;
 pub use reports::{junit as parse_junit, tap as parse_tap};
 
 /// The maximum size of a bundle's test definition file, in bytes.
-const MAX_TEXT_BYTES: u64 = 1 << 20;
+pub(crate) const MAX_TEXT_BYTES: u64 = 1 << 20;
 
 /// A parsed value, or an error message.
 type Parsed<T> = std::result::Result<T, String>;
@@ -36,6 +38,8 @@ pub enum Contract {
     Classroom(classroom::Tests),
     /// `make` runs the tests and prints the scores.
     Autolab(autolab::Lab),
+    /// The bundle has files such as `test_square.py`, and is in none of the other formats.
+    Pytest,
 }
 
 impl Contract {
@@ -57,13 +61,14 @@ impl Contract {
             Self::Gradescope => "gradescope",
             Self::Classroom(_) => "github-classroom",
             Self::Autolab(_) => "autolab",
+            Self::Pytest => "pytest",
         }
     }
 
     /// Returns what decides whether the tests have passed.
     pub(crate) fn judge(&self) -> Judge {
         match self {
-            Self::Gradescope | Self::Autolab(_) => Judge::Sandbox,
+            Self::Gradescope | Self::Autolab(_) | Self::Pytest => Judge::Sandbox,
             Self::Classroom(tests) => tests.judge(),
         }
     }
@@ -74,6 +79,7 @@ impl Contract {
             Self::Gradescope => vec![format!("./{}", gradescope::PROGRAM)],
             Self::Classroom(tests) => tests.commands(),
             Self::Autolab(lab) => vec![format!("make -f {}", lab.makefile)],
+            Self::Pytest => vec!["python3 -m pytest".into()],
         }
     }
 
@@ -85,7 +91,7 @@ impl Contract {
     /// Returns the differences from the original system that an instructor should know about, such as skipped steps.
     pub fn notes(&self) -> Vec<String> {
         match self {
-            Self::Gradescope => Vec::new(),
+            Self::Gradescope | Self::Pytest => Vec::new(),
             Self::Classroom(tests) => tests.notes(),
             Self::Autolab(lab) => lab.notes(),
         }
@@ -97,6 +103,7 @@ impl Contract {
             Self::Gradescope => None,
             Self::Classroom(_) => Some(classroom::WORKSPACE),
             Self::Autolab(_) => Some(autolab::DIRECTORY),
+            Self::Pytest => Some(pytest::DIRECTORY),
         }
     }
 
@@ -116,6 +123,7 @@ impl Contract {
             Self::Gradescope => gradescope::prepare(workspace, work),
             Self::Classroom(tests) => tests.prepare(workspace),
             Self::Autolab(lab) => lab.prepare(workspace),
+            Self::Pytest => pytest::prepare(workspace),
         }
     }
 
@@ -125,6 +133,7 @@ impl Contract {
             Self::Gradescope => gradescope::check(workspace),
             Self::Classroom(tests) => tests.check(workspace),
             Self::Autolab(lab) => lab.check(workspace),
+            Self::Pytest => pytest::check(workspace),
         }
     }
 }
@@ -133,10 +142,4 @@ impl Contract {
 fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
     let bytes = bundle.read(name, MAX_TEXT_BYTES).map_err(|error| Error::io(name, error))?;
     Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned()))
-}
-
-/// Parses YAML 1.2, in which `yes`, `no` and `on` are text.
-fn parse_yaml(text: &str) -> Parsed<serde_json::Value> {
-    let options = serde_saphyr::options! { strict_booleans: true };
-    serde_saphyr::from_str_with_options(text, options).map_err(|error| error.to_string())
 }

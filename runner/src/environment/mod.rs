@@ -29,9 +29,16 @@ pub use correction::Correction;
 /// fails to install is ignored here, and is reported as a failed download when the tests ask for it.
 ///
 /// Also creates `/gradescope`, because setup scripts that restrict permissions expect that folder.
+///
+/// The setup script starts in `/autograder`, but some expect to start in `/`. So what it creates gets a link there.
 const SETUP_COMMAND: &str = r#"if command -v apt-get >/dev/null; then apt-get -q update; fi
 mkdir -p /gradescope 2>/dev/null
 bash "$0" || exit
+for path in /autograder/*; do
+    name=${path##*/}
+    case $name in source | submission | results | run_autograder) continue ;; esac
+    [ -e "/$name" ] || ln -s "$path" "/$name" 2>/dev/null
+done
 for package; do dpkg -s "$package" >/dev/null 2>&1 || apt-get -qy install "$package"; done
 exit 0"#;
 /// The folders of an environment's layers, lowest first.
@@ -85,7 +92,9 @@ fn key(bundle: &Bundle, samples: Option<&[PathBuf]>) -> Result<String> {
 
 impl Environment {
     fn path(state: &StateDir, key: &str, system: &System) -> PathBuf {
-        let key = format!("{key} {}", system.version());
+        // Releases before 0.4 built environments without the image's `/autograder`.
+        let suffix = if system.autograder().is_some() { " with autograder" } else { "" };
+        let key = format!("{key} {}{suffix}", system.version());
         state.path("environments").join(&blake3::hash(key.as_bytes()).to_hex()[..32])
     }
 
@@ -108,6 +117,15 @@ impl Environment {
         for folder in [&staged.folder, &staged.autograder, &source, &staged.autograder.join("submission")] {
             state.create_folder(folder)?;
         }
+        if system.autograder().is_some() {
+            // A sample submission or result in the image must not show through.
+            for folder in ["submission", "results"].map(|name| staged.autograder.join(name)) {
+                state.create_folder(&folder)?;
+                let hidden =
+                    rustix::fs::setxattr(&folder, "user.overlay.opaque", b"y", rustix::fs::XattrFlags::empty());
+                hidden.map_err(|error| Error::io(&folder, error.into()))?;
+            }
+        }
         state.copy(bundle.folder(), &source, true, &[])?;
         bundle.contract.install(&staged.autograder, state)?;
         let packages: Vec<&String> = bundle.needs.system_packages.iter().filter(|_| samples.is_some()).collect();
@@ -128,7 +146,13 @@ impl Environment {
         if root.users() == UserMapping::Identity {
             chown_to_root(&self.autograder).map_err(|error| Error::io(&self.autograder, error))?;
         }
-        sandbox.mounts.push(Mount::Writable { from: self.autograder(), at: "/autograder".into() });
+        let at = "/autograder".into();
+        sandbox.mounts.push(match self.system.autograder() {
+            Some(lower) => {
+                Mount::Overlay { lower: vec![lower], upper: Some((self.autograder(), scratch.join("work"))), at }
+            }
+            None => Mount::Writable { from: self.autograder(), at },
+        });
         let mut command = shell(SETUP_COMMAND);
         command.push(if bundle.setup.is_some() { "/autograder/source/setup.sh" } else { "/dev/null" }.into());
         command.extend(packages.iter().map(|package| package.as_str().into()));

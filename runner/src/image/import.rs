@@ -95,6 +95,17 @@ impl Source {
         if manifest["layers"].as_array().map(Vec::len) != config["rootfs"]["diff_ids"].as_array().map(Vec::len) {
             return Err(Error::local_file("the image is damaged: its layers don't match its configuration"));
         }
+        let is_zstd = |layer: &Value| layer["mediaType"].as_str().is_some_and(|kind| kind.ends_with("zstd"));
+        if manifest["layers"].as_array().is_some_and(|layers| layers.iter().any(is_zstd)) {
+            // umoci 0.4 can't read zstd. Delete the layout in between, or skopeo would reuse its layers.
+            run(staging, "skopeo", &["copy", "--quiet", "--dest-decompress", &layout, "dir:plain"])?;
+            fs::remove_dir_all(staging.join("layout")).map_err(|error| Error::io(staging, error))?;
+            run(
+                staging,
+                "skopeo",
+                &["copy", "--quiet", "--dest-oci-accept-uncompressed-layers", "dir:plain", &layout],
+            )?;
+        }
         let rootless = format!("--rootless={}", !rustix::process::getuid().is_root());
         run(staging, "umoci", &["raw", "unpack", &rootless, "--image", LAYOUT, to]).map(drop)
     }

@@ -40,6 +40,8 @@ pub struct Image {
     pub(crate) root: PathBuf,
     /// The image's environment variables.
     pub(crate) variables: Vec<(String, String)>,
+    /// Describes the image's settings that have no effect here.
+    pub notes: Vec<String>,
 }
 
 /// An entry of `names.json`, which maps each image name to an installed image.
@@ -185,7 +187,13 @@ impl Images {
         let lines = config["config"]["Env"].as_array().into_iter().flatten().filter_map(|line| line.as_str());
         let pairs = lines.filter_map(|line| line.split_once('=')).filter(|(name, _)| !name.is_empty());
         let variables = pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        Ok(Image { root: self.path(&id).join("root"), id, pinned, variables })
+        let ignored = [("User", "run as root"), ("WorkingDir", "start in the folder of their format")];
+        let notes = ignored.into_iter().filter_map(|(key, instead)| {
+            let value =
+                config["config"][key].as_str().filter(|it| !["", "/", "root", "0", "/autograder"].contains(it))?;
+            Some(format!("The image's {key}, {}, is ignored. Tests {instead}.", lectern_cli::text::clean(value)))
+        });
+        Ok(Image { root: self.path(&id).join("root"), id, pinned, variables, notes: notes.collect() })
     }
 
     fn path(&self, id: &str) -> PathBuf {

@@ -32,6 +32,7 @@ impl Runner {
         limits: &Limits,
     ) -> Result<Findings> {
         let mut findings = Findings { notes: bundle.contract.notes(), ..Findings::default() };
+        findings.notes.extend_from_slice(environment.system().notes());
         let empty = self.state().create_scratch()?;
         for name in &bundle.needs.submitted_files {
             self.state().write(&empty.path().join(name), b"", true)?;

@@ -124,6 +124,11 @@ impl<'a> Tools<'a> {
         Ok(tools)
     }
 
+    /// Returns true if the checker names a program that the environment lacks.
+    pub(crate) fn lacks(&self, program: &str) -> bool {
+        self.missing.contains(program)
+    }
+
     /// Adds stand-in scripts, which record whether the tests try to use a missing tool. There is one for each missing
     /// program, and one for the interpreter of each missing Python module.
     pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {

@@ -9,8 +9,17 @@ use lectern_runner::{Bundle, Report, StateDir};
 use crate::files::split_files;
 
 /// The files that a bundle's format gives a meaning to. Other names in the input never reach the disk.
-const BUNDLE_FILES: [&str; 7] =
-    ["autograde-Makefile", "autograding.json", "classroom.yml", "hints.toml", "lab.yml", "run_autograder", "setup.sh"];
+const BUNDLE_FILES: [&str; 9] = [
+    "autograde-Makefile",
+    "autograding.json",
+    "classroom.yml",
+    "hints.toml",
+    "lab.yml",
+    "run_autograder",
+    "setup.sh",
+    "test-files.txt",
+    "test_a.py",
+];
 
 /// Reads a bundle without running it. See [`split_files`] for the input.
 pub(crate) fn bundle(bytes: &[u8]) {

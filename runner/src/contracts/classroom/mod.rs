@@ -9,7 +9,8 @@ mod workflow;
 
 use std::time::Duration;
 
-use lectern_cli::protection::{Judge, WITHHELD_FILES};
+use lectern_cli::protection::Judge;
+use lectern_cli::test_files::Layout;
 use lectern_cli::{Error, Result};
 use lectern_grading::points::POINT;
 
@@ -17,7 +18,8 @@ use super::read_text;
 use crate::check::Workspace;
 use crate::safe_folder::Folder;
 use crate::{MAX_WALL_TIME, Outcome, Report};
-use grader::{Grader, shares};
+use grader::Grader;
+pub(super) use grader::shares;
 use run::{Invocation, JobRun};
 use workflow::{Action, JobStep, Workflow, require_foreground};
 
@@ -143,17 +145,15 @@ impl Tests {
 
     /// Returns what decides whether the tests have passed.
     pub fn judge(&self) -> Judge {
-        if self.graders().all(Grader::compares_fixed_output) { Judge::Runner } else { Judge::Sandbox }
+        // Forging a test without points, such as one that compiles the program, gains no points.
+        let mut scored = self.graders().zip(self.points(0)).filter(|(_, points)| *points != 0 || self.is_legacy);
+        if scored.all(|(grader, _)| grader.compares_fixed_output()) { Judge::Runner } else { Judge::Sandbox }
     }
 
-    /// Copies the bundle's files into the submission folder, overwriting submitted files of the same name. If the
-    /// bundle is a whole repository, the submitted files are kept instead, because the bundle includes the starter
-    /// code.
+    /// Copies the bundle's files into the submission folder.
     pub fn prepare(&self, workspace: &Workspace) -> Result<()> {
-        let submission = workspace.autograder().join("submission");
-        let mut exclude = WITHHELD_FILES.to_vec();
-        exclude.extend((!self.mentions_setup_script()).then_some("setup.sh"));
-        workspace.state().copy(workspace.bundle.folder(), &submission, !self.is_repository, &exclude)
+        let layout = if self.is_repository { Layout::Repository } else { Layout::OnlyTests };
+        workspace.add_bundle_files("", layout, if self.mentions_setup_script() { &[] } else { &["setup.sh"] })
     }
 
     /// Returns the points of each test. If no test has points, `total` is split evenly among the tests. If `total` is

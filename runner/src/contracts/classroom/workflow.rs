@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use lectern_cli::classroom::{REPORTER, action_name, is_test, reported_ids, step_id};
 use serde_json::Value;
 
 use super::expression::Context;
@@ -21,8 +22,6 @@ const NEEDLESS_ACTIONS: [&str; 7] = [
     "gradle/wrapper-validation-action",
     "gradle/actions/wrapper-validation",
 ];
-/// The name suffix of GitHub Classroom's reporter action, which adds up the scores of the test steps.
-const REPORTER: &str = "/autograding-grading-reporter";
 
 /// A parsed GitHub Actions workflow. Jobs without tests are left out.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -301,21 +300,6 @@ fn ends_background_job(script: &str) -> bool {
         .any(|word| matches!(word, "wait" | "kill" | "pkill" | "killall"))
 }
 
-/// Returns a step's `uses:` value in lower case and without its version, such as `actions/checkout`.
-fn action_name(step: &Value) -> String {
-    step["uses"].as_str().unwrap_or_default().split('@').next().unwrap_or_default().to_ascii_lowercase()
-}
-
-fn is_test(step: &Value) -> bool {
-    let action = action_name(step);
-    action == "education/autograding"
-        || ["io", "command", "python"].iter().any(|kind| action.contains(&format!("/autograding-{kind}-grader")))
-}
-
-fn step_id(step: &Value) -> String {
-    string_field(step, "id").unwrap_or_default().to_ascii_lowercase()
-}
-
 fn step_name(step: &Value) -> String {
     let name = ["name", "uses", "run"].into_iter().find_map(|key| step[key].as_str()).unwrap_or_default();
     name.lines().next().unwrap_or_default().to_owned()
@@ -324,21 +308,6 @@ fn step_name(step: &Value) -> String {
 fn variables(parent: &Value) -> Vec<(String, String)> {
     let names = parent["env"].as_object().into_iter().flatten().map(|(name, _)| name);
     names.map(|name| (name.clone(), string_field(&parent["env"], name).unwrap_or_default())).collect()
-}
-
-/// Returns the ids of the steps whose scores GitHub Classroom's reporter action adds up. The list is empty if the job
-/// has no reporter step, or a misconfigured one.
-fn reported_ids(steps: &[Value]) -> Vec<String> {
-    let mut ids = Vec::new();
-    for reporter in steps.iter().filter(|step| action_name(step).ends_with(REPORTER)) {
-        for runner in reporter["with"]["runners"].as_str().unwrap_or_default().split(',') {
-            let result = reporter["env"][format!("{}_RESULTS", runner.trim().to_uppercase())].as_str();
-            let id = result.and_then(|result| result.split_once("steps.")?.1.split_once('.'));
-            let Some((id, _)) = id else { return Vec::new() };
-            ids.push(id.to_ascii_lowercase());
-        }
-    }
-    ids
 }
 
 /// Returns the command line that runs a script in a step's `shell`.

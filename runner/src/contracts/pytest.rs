@@ -1,0 +1,143 @@
+//! Runs a plain folder of pytest tests. `pytest_driver.py` gives each test its own limits.
+//!
+//! A file's points follow from the number of test functions in its text. A student's run can't change them, even if
+//! the file fails to load.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use lectern_cli::Result;
+use lectern_cli::test_files::Layout;
+use lectern_grading::points::POINT;
+use serde::Deserialize;
+
+use super::classroom::shares;
+use super::size::check_tests;
+use crate::check::{Step, Workspace, describe_failure};
+use crate::process::shell;
+use crate::{Bundle, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, truncate_middle};
+
+/// The folder with the submission, in which pytest starts.
+pub const DIRECTORY: &str = super::classroom::WORKSPACE;
+/// Signs that tests expect to be in the project's subfolder `tests`.
+pub const SUBFOLDER_SIGNS: [&str; 7] =
+    ["from tests", "import tests", "\"tests/", "'tests/", ".parent.parent", ".parents[1]", "dirname(os.path.dirname("];
+/// The files that can configure pytest, in its order of precedence.
+const SETTINGS: [&str; 4] = ["pytest.ini", "pyproject.toml", "tox.ini", "setup.cfg"];
+const MAX_REPORT_BYTES: u64 = 16 << 20;
+
+/// A line of the driver's report.
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum Event {
+    Collected { cases: Vec<String> },
+    Finished { case: String, passed: bool, output: String },
+    Failed { error: String },
+}
+
+fn is_package(bundle: &Bundle) -> bool {
+    bundle.files.paths().any(|path| path == "__init__.py")
+}
+
+/// Returns the folder for the bundle's files, relative to the submission.
+fn subfolder(bundle: &Bundle) -> &'static str {
+    let has_own = bundle.files.paths().any(|path| path.starts_with("tests/") || path.starts_with("test/"));
+    if (is_package(bundle) || bundle.expects_subfolder) && !has_own { "tests/" } else { "" }
+}
+
+/// Copies the tests beside the submission.
+pub fn prepare(workspace: &Workspace) -> Result<()> {
+    let files = &workspace.bundle.files;
+    let (submitted, replacing) = (workspace.files()?, files.replacing(Layout::Pytest));
+    // Outside a package, starter code in `tests/` would be imported in place of the student's file.
+    let is_solved =
+        |path: &&str| !replacing.contains(path) && submitted.open_file(format!("submission/{path}")).is_ok();
+    let mut exclude = vec!["setup.sh"];
+    if !is_package(workspace.bundle) {
+        exclude.extend(files.paths().filter(|path| !path.contains('/')).filter(is_solved));
+    }
+    workspace.add_bundle_files(subfolder(workspace.bundle), Layout::Pytest, &exclude)
+}
+
+/// Runs each file of tests. The test functions share the checker's total.
+pub fn check(workspace: &Workspace) -> Result<Outcome> {
+    let files = &workspace.bundle.files;
+    let count: u32 = files.pytest_functions.values().sum();
+    let total = if workspace.total > 0 { workspace.total } else { i64::from(count) * POINT };
+    let mut points = shares(total, count as usize).into_iter();
+    let folder = subfolder(workspace.bundle);
+    let settings = SETTINGS.into_iter().find(|name| files.paths().any(|path| path == *name));
+    let settings = settings.map_or_else(|| "/dev/null".into(), |name| format!("{folder}{name}"));
+    let (mut tests, mut log) = (Vec::new(), String::new());
+    for (index, (file, functions)) in files.pytest_functions.iter().enumerate() {
+        let report = format!("results/pytest-{index}.jsonl");
+        let mut command = shell(r#"exec python3 -c "$0" "/autograder/$1" "./$2" -c "$3" --confcutdir=."#);
+        command
+            .extend([include_str!("pytest_driver.py"), &report, &format!("{folder}{file}"), &settings].map(Into::into));
+        let limits = Some(workspace.limits().with_timeout(Duration::MAX));
+        let ended =
+            workspace.run(Step { command, directory: DIRECTORY, input: Vec::new(), merge_stderr: true, limits })?;
+        let report = workspace.files()?.read(report, MAX_REPORT_BYTES).ok().flatten().unwrap_or_default();
+        let printed = truncate_middle(&ended.output.text(), MAX_TEST_OUTPUT);
+        let failure = describe_failure(&ended).unwrap_or_else(|| "pytest did not run this test.".into());
+        let fallback = format!("{}\n{failure}", truncate_middle(printed.trim(), 2_000));
+        let worth = points.by_ref().take(*functions as usize).sum();
+        tests.extend(score(file, &String::from_utf8_lossy(&report), worth, fallback.trim()));
+        log.push_str(&printed);
+    }
+    Ok(Outcome::Checked(Report { log, ..Report::from_tests(tests) }))
+}
+
+/// Splits a file's points among its functions, and a function's points among its parameters.
+fn score(file: &str, report: &str, points: i64, fallback: &str) -> Vec<Test> {
+    let (mut collected, mut results, mut first_error) = (Vec::new(), BTreeMap::new(), None);
+    for event in report.lines().filter_map(|line| serde_json::from_str(line).ok()) {
+        match event {
+            Event::Collected { cases } => collected = cases,
+            Event::Finished { case, passed, output } => drop(results.insert(case, (passed, output))),
+            Event::Failed { error } => first_error = first_error.or(Some(error)),
+        }
+    }
+    let why_missing = truncate_middle(first_error.as_deref().unwrap_or(fallback), 4_000);
+    if collected.is_empty() || check_tests(collected.len()).is_err() {
+        return vec![Test::new(file, points, Status::Failed, why_missing)];
+    }
+    let mut cases_of: BTreeMap<&str, usize> = BTreeMap::new();
+    for case in &collected {
+        *cases_of.entry(function(case)).or_default() += 1;
+    }
+    let of_functions = cases_of.iter().zip(shares(points, cases_of.len()));
+    let mut worth: BTreeMap<&str, Vec<i64>> =
+        of_functions.map(|((name, count), share)| (*name, shares(share, *count))).collect();
+    let to_test = |case: &String| {
+        let (passed, output) = results.remove(case).unwrap_or_else(|| (false, why_missing.clone()));
+        let share = worth.get_mut(function(case)).and_then(Vec::pop).unwrap_or_default();
+        let name = case.split_once("::").map_or(case.as_str(), |(_, name)| name);
+        Test::new(name, share, if passed { Status::Passed } else { Status::Failed }, output)
+    };
+    collected.iter().map(to_test).collect()
+}
+
+/// Returns a test's id without its parameters.
+fn function(case: &str) -> &str {
+    case.split_once('[').map_or(case, |(function, _)| function)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use serde_json::json;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn report_cannot_change_the_maximum(cases in prop::collection::vec("[ab:\\[é]{0,4}", 0..9), noise in ".*") {
+            let passed = json!({"case": cases.first(), "passed": true, "output": ""});
+            let lines = format!("{}\n{passed}\n{noise}\n{passed}", json!({"cases": cases}));
+            let report = Report::from_tests(score("test_a.py", &lines, 7 * POINT, ""));
+            prop_assert_eq!(report.max_score, 7 * POINT);
+            prop_assert_eq!(report.score == report.max_score, cases.len() == 1);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+"""Runs one file of pytest tests, with limits for each test.
+
+pytest runs in a child process. If a test hangs or kills it, a new child continues with the next test.
+Each line of the report is JSON: the collected `cases`, the result of one `case`, or an `error` of the whole file.
+
+Arguments: the report's path, the test file, and options for pytest.
+"""
+
+# ruff: noqa: E402
+# mypy: ignore-missing-imports, allow-untyped-decorators
+
+from __future__ import annotations
+
+import sys
+
+# A submitted json.py or signal.py must not replace the modules below.
+sys.path = [folder for folder in sys.path if folder]
+
+import contextlib
+import json
+import multiprocessing
+import os
+import re
+import signal
+from typing import Any, Generator, Iterator
+
+import pytest
+
+CPU_SECONDS = 10
+# A test that waits gets more time, so that a busy machine fails no correct work.
+WALL_FACTOR = 3
+MAX_OUTPUT = 8000
+LIBRARY_FRAME = re.compile(r"^(\S*/lib/python\S*|<frozen [^>]*>):\d+: in .*\n(    .*\n)*", re.MULTILINE)
+
+
+def describe(report: Any) -> str:
+    text: str = LIBRARY_FRAME.sub("", report.longreprtext).replace(os.getcwd() + "/", "")[-MAX_OUTPUT:]
+    if report.skipped:
+        text = report.longrepr[2]
+    return text + (f"\nIt printed:\n{report.capstdout[:MAX_OUTPUT]}" if report.capstdout else "")
+
+
+class Plugin:
+    """Sends pytest's progress to the parent."""
+
+    def __init__(self, pipe: Any, done: set[str]) -> None:
+        self.pipe = pipe
+        self.done = done
+        self.problems: list[str] = []
+
+    def start(self, case: str | None, seconds: float) -> None:
+        self.pipe.send({"start": case, "seconds": seconds})
+        signal.setitimer(signal.ITIMER_PROF, seconds)
+
+    def pytest_configure(self, config: Any) -> None:
+        config.addinivalue_line("markers", "timeout(seconds): the test's processor time")
+
+    def pytest_collectreport(self, report: Any) -> None:
+        if not report.passed:
+            self.pipe.send({"error": describe(report)})
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_collection_modifyitems(self, items: Any) -> None:
+        wanted = [item for item in items if not item.get_closest_marker("skip")]
+        if not self.done:
+            self.pipe.send({"cases": [item.nodeid for item in wanted]})
+        items[:] = [item for item in wanted if item.nodeid not in self.done]
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_protocol(self, item: Any) -> Generator[None, Any, None]:
+        mark = item.get_closest_marker("timeout")
+        seconds = mark and (mark.args[0] if mark.args else mark.kwargs.get("timeout"))
+        self.problems = []
+        self.start(item.nodeid, float(seconds or CPU_SECONDS))
+        outcome = yield
+        if outcome.excinfo:
+            self.problems.append("The test was interrupted.")
+        self.pipe.send({"case": item.nodeid, "passed": not self.problems, "output": "\n".join(self.problems)})
+        self.start(None, CPU_SECONDS)
+
+    def pytest_runtest_logreport(self, report: Any) -> None:
+        if not report.passed and not hasattr(report, "wasxfail"):
+            self.problems.append(describe(report))
+
+
+def run_pytest(pipe: Any, done: set[str]) -> None:
+    os.setpgid(0, 0)
+    sys.path[:0] = [os.getcwd(), os.path.abspath("src")]
+    plugin = Plugin(pipe, done)
+    plugin.start(None, CPU_SECONDS * WALL_FACTOR)
+    options = ["-qq", "--no-summary", "--tb=short", "--maxfail=0", "--rootdir=."]
+    code = pytest.main(options + sys.argv[2:], plugins=[plugin])
+    sys.stdout.flush()
+    pipe.send({"end": True})
+    os._exit(code)
+
+
+def explain(code: int | None, seconds: float) -> str:
+    if code is None:
+        return f"Stopped after {seconds * WALL_FACTOR:g} s."
+    if code == -signal.SIGPROF:
+        return f"Stopped after {seconds:g} s of processor time."
+    if code == -signal.SIGKILL:
+        return "Stopped because it needed too much memory."
+    return f"The program crashed (signal {-code})." if code < 0 else f"The program ended with exit code {code}."
+
+
+def supervise(done: set[str]) -> Iterator[dict[str, Any]]:
+    """Runs the tests that are not done, and yields the lines of the report."""
+    context = multiprocessing.get_context("fork")
+    reader, writer = context.Pipe(duplex=False)
+    child = context.Process(target=run_pytest, args=(writer, done))
+    child.start()
+    writer.close()
+    assert child.pid
+    case, seconds = None, CPU_SECONDS
+    event: dict[str, Any] = {}
+    try:
+        while "end" not in event and reader.poll(seconds * WALL_FACTOR):
+            event = reader.recv()
+            if "start" in event:
+                case, seconds = event["start"], event["seconds"]
+            elif "end" not in event:
+                yield event
+    except EOFError:
+        child.join(seconds)
+    reason = explain(child.exitcode, seconds)
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(child.pid, signal.SIGKILL)
+    if "end" not in event:
+        yield {"case": case, "passed": False, "output": reason} if case else {"error": reason}
+
+
+def main() -> None:
+    cases: set[str] = set()
+    done: set[str] = set()
+    with open(sys.argv[1], "w", encoding="utf-8", errors="replace") as report:
+        while True:
+            before = len(done)
+            for event in supervise(done):
+                cases.update(event.get("cases", []))
+                if "case" in event:
+                    done.add(event["case"])
+                print(json.dumps(event, ensure_ascii=False), file=report, flush=True)
+            if len(done) == before or len(done) >= len(cases):
+                return
+
+
+main()

@@ -1,0 +1,110 @@
+//! Finds the commands that build and start a solution in Python, C or Java.
+
+use lectern_cli::{Error, Result};
+use lectern_diagnosis::SourceFile;
+
+/// The shell commands for a program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Recipe {
+    /// Compiles the program once, before the tests.
+    pub build: Option<String>,
+    /// Starts the program.
+    pub run: String,
+}
+
+impl Recipe {
+    /// Finds the file that starts the program. Builds go to `/tmp`, so that a submitted binary never counts.
+    pub fn detect(files: &[SourceFile]) -> Result<Self> {
+        let programs: Vec<&SourceFile> = files.iter().filter(|file| is_program(file, files)).collect();
+        let [main] = programs[..] else {
+            let names: Vec<&str> = programs.iter().map(|file| &*file.name).collect();
+            let found = if names.is_empty() {
+                "no program in Python, C or Java".into()
+            } else {
+                format!("several programs: {}", names.join(", "))
+            };
+            return Err(Error::usage(format!(
+                "the solution has {found}. Say how to start it with --run, and --build if needed"
+            )));
+        };
+        let path = quote(&main.name);
+        Ok(match extension(main) {
+            "c" => {
+                let sources: Vec<String> =
+                    files.iter().filter(|it| extension(it) == "c").map(|it| quote(&it.name)).collect();
+                Self {
+                    build: Some(format!("gcc -Wall -o /tmp/program {} -lm", sources.join(" "))),
+                    run: "/tmp/program".into(),
+                }
+            }
+            "java" => {
+                let package =
+                    main.text.lines().find_map(|line| line.trim().strip_prefix("package ")?.split(';').next());
+                let class = package.map_or_else(|| stem(main).to_owned(), |it| format!("{}.{}", it.trim(), stem(main)));
+                let root = main.name.strip_suffix(&format!("/{}.java", class.replace('.', "/"))).unwrap_or(".");
+                Self {
+                    build: Some(format!("javac -d /tmp/classes -sourcepath {} {path}", quote(root))),
+                    run: format!("java -cp /tmp/classes {}", quote(&class)),
+                }
+            }
+            _ => Self { build: None, run: format!("python3 {path}") },
+        })
+    }
+}
+
+fn is_program(file: &SourceFile, all: &[SourceFile]) -> bool {
+    let name = stem(file);
+    match extension(file) {
+        "c" | "java" => file.text.match_indices("main").any(|(at, word)| {
+            let before = &file.text[..at];
+            (before.is_empty() || before.ends_with(char::is_whitespace))
+                && file.text[at + word.len()..].trim_start().starts_with('(')
+        }),
+        "py" => {
+            let others = all.iter().filter(|it| it.name != file.name && !is_python_support(stem(it)));
+            let mut imports = others.flat_map(|it| it.text.lines()).filter(|line| line.contains("import "));
+            !is_python_support(name) && !imports.any(|line| line.split([' ', ',', '.']).any(|word| word == name))
+        }
+        _ => false,
+    }
+}
+
+fn is_python_support(stem: &str) -> bool {
+    stem.starts_with("test_") || matches!(stem, "__init__" | "conftest" | "setup")
+}
+
+fn extension(file: &SourceFile) -> &str {
+    file.name.rsplit_once('.').map_or("", |(_, extension)| extension)
+}
+
+fn stem(file: &SourceFile) -> &str {
+    let name = file.name.rsplit('/').next().unwrap_or_default();
+    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
+}
+
+fn quote(path: &str) -> String {
+    format!("{}{}", if path.starts_with('-') { "./" } else { "" }, shell_words::quote(path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn detect(files: &[(&str, &str)]) -> Result<Recipe> {
+        Recipe::detect(
+            &files.iter().map(|&(name, text)| SourceFile { name: name.into(), text: text.into() }).collect::<Vec<_>>(),
+        )
+    }
+
+    #[test]
+    fn finds_the_file_that_starts_the_program() {
+        assert_eq!(detect(&[("my $a.py", "import util"), ("util.py", "")]).unwrap().run, "python3 'my $a.py'");
+        let c = detect(&[("a.c", "int main (void)"), ("b.c", "int domain()")]).unwrap();
+        assert_eq!(c.build.unwrap(), "gcc -Wall -o /tmp/program a.c b.c -lm");
+        let java = detect(&[("src/hw/A.java", "package hw;\r\nvoid main(")]).unwrap();
+        assert!(java.build.unwrap().ends_with("-sourcepath src src/hw/A.java") && java.run.ends_with(" hw.A"));
+        assert!(
+            detect(&[("a.py", ""), ("b.py", "")]).unwrap_err().to_string().contains("several programs: a.py, b.py")
+        );
+    }
+}

@@ -1,0 +1,21 @@
+//! Tells Java the memory limit. Otherwise it sizes its heap for the whole machine, and is killed for its garbage.
+//!
+//! `JAVA_TOOL_OPTIONS` reaches every virtual machine, but makes it print a line that would fail tests which compare
+//! standard error. So a script in `PATH` passes the options, unless the tests locate Java themselves.
+
+use lectern_cli::Result;
+
+use crate::check::Workspace;
+
+/// Signs that tests start Java by its path, or derive its folder from `PATH`.
+pub(crate) const LOCATOR_SIGNS: [&str; 6] = ["JAVA_HOME", "which java", "command -v java", "mvn", "gradle", "<javac"];
+
+/// Applies the workspace's memory limit to Java. The rest of the memory is for Java itself and the tests.
+pub(crate) fn limit_heap(workspace: &mut Workspace) -> Result<()> {
+    let options = format!("-XX:MaxRAM={} -XX:MaxRAMPercentage=70.0", workspace.limits().memory);
+    if workspace.bundle.locates_java {
+        workspace.java_options = Some(options);
+        return Ok(());
+    }
+    workspace.override_program("java", &include_str!("java.sh").replace("@OPTIONS@", &options))
+}

@@ -1,0 +1,142 @@
+//! `lectern-runner new`: makes tests from a solution and inputs, and tries them.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lectern_cli::runner::NewTestsArgs;
+use lectern_cli::{Error, Result, input, output, text};
+use lectern_client::walk_directory;
+use lectern_diagnosis::SourceFile;
+use lectern_runner::{Bundle, Example, ImageRef, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work};
+use serde_json::json;
+
+/// The extensions of expected outputs and notes, which often lie beside inputs.
+const NOT_INPUTS: [&str; 6] = ["out", "output", "ans", "expected", "desc", "md"];
+const PREVIEW_CHARS: usize = 28;
+
+pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
+    let target = args.output.join(TESTS_FILE);
+    if target.exists() && !args.force {
+        return Err(Error::usage(format!("{} exists already. To replace it, add --force", target.display())));
+    }
+    let real_solution = fs::canonicalize(&args.solution).map_err(|error| Error::io(&args.solution, error))?;
+    if fs::canonicalize(&args.output).is_ok_and(|folder| real_solution.starts_with(folder)) {
+        return Err(Error::usage(
+            "the solution is in the tests' folder, so it would replace students' work. Choose another --output",
+        ));
+    }
+    let mut examples = read_inputs(&args.inputs)?;
+    let single = runner.state().create_scratch()?;
+    let solution = if args.solution.is_dir() {
+        args.solution.as_path()
+    } else {
+        let copy = single.path().join(args.solution.file_name().unwrap_or_default());
+        runner.state().write(&copy, &input::read_bytes(&args.solution)?, true)?;
+        single.path()
+    };
+    let recipe = match &args.run {
+        Some(run) => Recipe { build: args.build.clone(), run: run.clone() },
+        None => Recipe::detect(&read_sources(solution)?)?,
+    };
+    let image = args.image.as_deref().map(ImageRef::from_argument).transpose()?;
+    runner.record(&recipe, solution, &mut examples, image.as_ref(), &Limits::default())?;
+    let tests = recipe.to_tests(&examples)?;
+    require_pass(&tests, solution, image.as_ref(), runner)?;
+    fs::create_dir_all(&args.output)
+        .and_then(|()| fs::write(&target, tests))
+        .map_err(|error| Error::io(&target, error))?;
+
+    let protection = Bundle::read(&args.output, runner.state())?.protection;
+    let value = json!({
+        "file": target.to_string_lossy(), "build": recipe.build, "run": recipe.run, "protected": protection.is_enforced(),
+        "tests": examples.iter().map(|it| &it.name).collect::<Vec<_>>(),
+    });
+    output::show(as_json, value, || {
+        let rows = examples.iter().map(|it| vec![it.name.clone(), preview(&it.input), preview(&it.output)]);
+        let commands: Vec<&str> = recipe.build.iter().chain([&recipe.run]).map(String::as_str).collect();
+        format!(
+            "{}\nWrote {} to {}. The solution passes.\nStudents' work is run with: {}\n{}",
+            text::table(&["test", "input", "output"], rows, ""),
+            text::count(examples.len(), "test", "tests"),
+            target.display(),
+            text::clean(&commands.join("; ")),
+            protection.describe()
+        )
+    });
+    Ok(())
+}
+
+/// Fails unless the solution passes the new tests. It doesn't if its output depends on chance or the time.
+fn require_pass(tests: &str, solution: &Path, image: Option<&ImageRef>, runner: &Runner) -> Result<()> {
+    let draft = runner.state().create_scratch()?;
+    runner.state().write(&draft.path().join(TESTS_FILE), tests.as_bytes(), false)?;
+    let bundle = Bundle::read(draft.path(), runner.state())?;
+    let environment = runner.environment(&bundle, &runner.system_for(&bundle, image)?)?;
+    let report = match runner.check(&bundle, &environment, &Work::of(solution), &Limits::default())? {
+        Outcome::Checked(report) => report,
+        Outcome::Failed { reason, .. } => return Err(Error::local_file(reason)),
+    };
+    let Some(failed) = report.tests.iter().find(|test| test.status == Status::Failed) else { return Ok(()) };
+    Err(Error::local_file(format!(
+        "the solution fails `{}` in a second run. Its output must depend only on the input.\n{}",
+        failed.name,
+        text::clean_body(&failed.output)
+    )))
+}
+
+/// Reads the input files. Each test is named after its file.
+fn read_inputs(paths: &[PathBuf]) -> Result<Vec<Example>> {
+    let mut files = Vec::new();
+    for path in paths {
+        if path.is_dir() {
+            let inside = walk_directory(path)?.files.into_iter().filter(|file| is_input(&file.name));
+            files.extend(inside.map(|file| (PathBuf::from(file.name), file.path)));
+        } else {
+            files.push((path.file_name().unwrap_or_default().into(), path.clone()));
+        }
+    }
+    if files.is_empty() {
+        return Err(Error::usage("there are no inputs. Save the input of each test in a file"));
+    }
+    let (mut examples, mut sources) = (Vec::new(), BTreeMap::new());
+    for (name, path) in &files {
+        let has_suffix = name.extension().is_some_and(|it| it == "in" || it == "txt");
+        let name = if has_suffix { name.with_extension("") } else { name.clone() }.to_string_lossy().into_owned();
+        if let Some(other) = sources.insert(name.clone(), path) {
+            return Err(Error::usage(format!(
+                "{} and {} give the same test name. Rename one",
+                other.display(),
+                path.display()
+            )));
+        }
+        let input = input::read_text(path)?.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        examples.push(Example { name, input, ..Example::default() });
+    }
+    Ok(examples)
+}
+
+fn is_hidden(name: &str) -> bool {
+    name.split('/').any(|part| part.starts_with('.'))
+}
+
+fn is_input(name: &str) -> bool {
+    !is_hidden(name) && !name.rsplit_once('.').is_some_and(|(_, extension)| NOT_INPUTS.contains(&extension))
+}
+
+fn read_sources(solution: &Path) -> Result<Vec<SourceFile>> {
+    let mut sources = Vec::new();
+    for file in walk_directory(solution)?.files {
+        if matches!(file.name.rsplit_once('.'), Some((_, "py" | "c" | "java"))) && !is_hidden(&file.name) {
+            sources.push(SourceFile { text: input::read_text(&file.path)?, name: file.name });
+        }
+    }
+    Ok(sources)
+}
+
+/// Returns the start of a text, on one line.
+fn preview(text: &str) -> String {
+    let line = text.trim().replace('\n', "\\n");
+    let start: String = line.chars().take(PREVIEW_CHARS).collect();
+    text::clean(&if start == line { start } else { format!("{start}…") })
+}
