@@ -121,6 +121,26 @@ fn folder_edits_are_merged_with_server_edits() {
 }
 
 #[test]
+fn total_follows_declared_points_unless_stated() {
+    let example = Example::new();
+    let total = |slug: &str| example.run(&format!("checker show {slug}"))["checker"]["total"].clone();
+    example.write("assignments/a/task.md", "+++\ntitle = 'A'\npoints = 100\n+++\n");
+    example.write("assignments/b/task.md", "+++\ntitle = 'B'\npoints = 100\n[checker]\ntotal = 100\n+++\n");
+    for points in ["3", "4"] {
+        let tests = json!({"tests": [{"name": "a", "run": "true", "points": points}]}).to_string();
+        example.write("assignments/a/tests/autograding.json", &tests);
+        example.write("assignments/b/tests/autograding.json", &tests);
+        example.course("apply", &["--yes"]).ok();
+        assert_eq!([total("demo/a"), total("demo/b")], [points, "100"]);
+        example.assert_in_step();
+    }
+    example.course("pull", &[]).ok();
+    assert!(!example.read("assignments/a/task.md").contains("total"));
+    example.run("course copy demo next --shift 26w");
+    assert_eq!([total("next/a"), total("next/b")], ["4", "100"]);
+}
+
+#[test]
 fn plan_shows_whose_grades_change() {
     let example = Example::new();
     for line in ["course publish demo", "roster add demo ada", "grade set demo/hw1 ada 10", "grade post demo/hw1"] {
@@ -145,10 +165,9 @@ fn plan_shows_whose_grades_change() {
     assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");
 
     // The server refuses to delete `hw1`, and this is detected before anything is changed, so `exam` isn't created
-    // either. `--overwrite` is needed because `hw1` differs on the server: its tests there still have a total of 10
-    // points, which the folder doesn't state.
+    // either.
     fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
-    example.course("apply", &["--yes", "--delete", "--overwrite", "hw1"]).refused(REFUSED, "WRONG_STATE");
+    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "WRONG_STATE");
     example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");
 }
 

@@ -46,9 +46,6 @@ pub fn normalize(course: &mut Course) {
     for checker in &mut course.checkers {
         files(&mut checker.tests);
         files(&mut checker.public);
-        if points.get(&checker.assignment) == Some(&checker.total) {
-            checker.total = 0;
-        }
     }
 
     course.overrides.retain(|it| it.settings() != v1::OverrideSettings::default());

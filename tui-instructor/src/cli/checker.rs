@@ -7,18 +7,21 @@ use std::time::Duration;
 use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::{AssignmentRef, duration};
 use lectern_cli::format::parse_points;
+use lectern_cli::runner::NewTestsArgs;
 use lectern_cli::section::SectionArg;
 
 use super::{PreviewArgs, ReasonArg};
 
 const SET_AFTER_HELP: &str = "\
-The tests are a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
+The tests are a zip or a folder: from `checker new`, with pytest tests, or as
+for Gradescope, GitHub Classroom or Autolab.
 With --solution they are tried on this machine first, which needs lectern-runner.
 A runner gets the solution and the starter code for a trial run, and keeps the
 packages that the tests download for them.
 
 The grade is score / total * the assignment's points. The total is --total, else
-the solution's maximum, else the assignment's points when the tests were set.";
+the solution's maximum, else the points that the tests declare, else the
+assignment's points when the tests were set.";
 
 /// How test scores are used.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,6 +151,10 @@ fn parse_time_limit(text: &str) -> Result<Duration, String> {
 #[derive(Subcommand, Debug)]
 #[allow(clippy::large_enum_variant, reason = "only one command is parsed per run")]
 pub enum CheckerCommand {
+    /// Make tests from your solution and some inputs, and try them.
+    ///
+    /// Each input becomes a test that expects your solution's output. This needs lectern-runner, and no server.
+    New(NewTestsArgs),
     /// Set the tests of an assignment, or change their settings. The tests run on each submission unless you stop them.
     #[command(after_help = SET_AFTER_HELP)]
     Set {

@@ -25,6 +25,7 @@ pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
     match command {
+        CheckerCommand::New(args) => new(&args, session).await,
         CheckerCommand::Set { assignment, tests, settings, reason, preview } => {
             set(&assignment, &tests, &settings, reason.reason, preview, session).await
         }
@@ -61,6 +62,23 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
         CheckerCommand::Rerun { assignment, undo: true, reason, .. } => undo(&assignment, reason.reason, session).await,
         CheckerCommand::Rerun { assignment, yes, reason, .. } => rerun(&assignment, yes, reason.reason, session).await,
     }
+}
+
+async fn new(args: &runner::NewTestsArgs, session: &Session) -> Result<()> {
+    let ended = runner::capture(args.command(session.is_json())).await?;
+    let notes = String::from_utf8_lossy(&ended.stderr);
+    if !ended.status.success() {
+        let error: Value = serde_json::from_str(notes.lines().last().unwrap_or_default()).unwrap_or_default();
+        let printed = notes.trim().trim_start_matches("error: ");
+        let message = error["error"]["message"].as_str().unwrap_or(printed.trim_end_matches("\nSee --help."));
+        return Err(if ended.status.code() == Some(2) { Error::usage(message) } else { Error::local_file(message) });
+    }
+    notes.lines().for_each(output::note);
+    output::bytes(&ended.stdout);
+    if !session.is_json() {
+        output::note(&format!("To use them: checker set COURSE/ASSIGNMENT {}", args.output.display()));
+    }
+    Ok(())
 }
 
 pub(super) async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
@@ -104,7 +122,12 @@ async fn set(
         settings.setup_approved = args.allow_setup;
     }
     let request = request(target, Some(settings), before.version, reason);
-    let request = v1::SetCheckerRequest { total: args.total, solution_max_score, setup_digest, ..request };
+    let mut request = v1::SetCheckerRequest { total: args.total, solution_max_score, setup_digest, ..request };
+    if let Some(bundle) = &bundle
+        && let Some(warning) = bundle.propose_total(&mut request, session).await?
+    {
+        output::note(&format!("note: {warning}"));
+    }
     let Some(response) = super::rule_change::apply(request, preview.into(), session).await? else { return Ok(()) };
     let checker = response.checker.unwrap_or_default();
     if args.total.is_some_and(|total| total != checker.total) {
@@ -342,7 +365,7 @@ fn describe_total(checker: &v1::Checker) -> Vec<String> {
         TotalSource::Unspecified => return Vec::new(),
         _ if checker.total == 0 => return vec!["Total    the largest maximum that the tests report".into()],
         TotalSource::Instructor => "",
-        TotalSource::Solution => " (the solution's maximum)",
+        TotalSource::Solution => " (the tests' maximum)",
         TotalSource::Assignment => " (the assignment's points; change it with --total)",
         TotalSource::Reports => " (the largest maximum that the tests reported)",
     };

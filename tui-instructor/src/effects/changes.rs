@@ -258,8 +258,10 @@ async fn set_tests(
         settings.reads_metadata = bundle.reads_metadata;
     }
     request.setup_digest.clone_from(&bundle.setup_digest);
+    let about_total = bundle.propose_total(&mut request, &env.session).await?;
     let set = call_with_key(&env.session, key, request, reply).await?;
-    Ok(bundle.warnings(&set.checker.and_then(|checker| checker.settings).unwrap_or_default()))
+    let warnings = bundle.warnings(&set.checker.and_then(|checker| checker.settings).unwrap_or_default());
+    Ok(about_total.into_iter().chain(warnings).collect())
 }
 
 // Every write request with an idempotency key automatically gets a `Change` variant. Write requests without such a key

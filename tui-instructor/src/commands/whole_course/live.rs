@@ -40,6 +40,8 @@ pub struct Live {
     pub numbers: BTreeMap<PartId, u32>,
     /// The checkers' settings, by the assignment's slug.
     pub checkers: BTreeMap<String, v1::CheckerSettings>,
+    /// Where each checker's total comes from, by the assignment's slug.
+    pub total_sources: BTreeMap<String, v1::TotalSource>,
     pub places: Places,
     /// True if students can see the course.
     pub is_published: bool,
@@ -86,6 +88,7 @@ impl Live {
         }
 
         normalize(&mut live.course);
+        live.omit_default_totals(wanted);
         let ids = ServerIds::from([
             (Kind::Module, modules.iter().map(|it| it.module_id.clone()).collect()),
             (Kind::Question, items.iter().map(|it| it.item_id.clone()).collect()),
@@ -109,6 +112,25 @@ impl Live {
             live.identify(part, &it.announcement_id, it.revision.into());
         }
         Ok(live)
+    }
+
+    /// Leaves out each checker's total that a folder without `total` stands for: the tests' maximum, or the
+    /// assignment's points.
+    fn omit_default_totals(&mut self, wanted: &Course) {
+        for checker in &mut self.course.checkers {
+            let slug = &checker.assignment;
+            let source = self.total_sources.get(slug).copied().unwrap_or_default();
+            let is_points = self.course.assignments.iter().any(|it| it.slug == *slug && it.points == checker.total);
+            let is_default = match wanted.checkers.iter().find(|it| it.assignment == *slug) {
+                Some(wanted) => wanted.total == 0 && (is_points || source == v1::TotalSource::Solution),
+                // The folder has deleted the checker. In contrast, a copy of the course needs the number.
+                None if source == v1::TotalSource::Solution && !wanted.about.slug.is_empty() => true,
+                None => is_points && source != v1::TotalSource::Instructor,
+            };
+            if is_default {
+                checker.total = 0;
+            }
+        }
     }
 
     fn identify(&mut self, part: PartId, id: &str, revision: u64) {
@@ -209,6 +231,7 @@ impl Live {
             files.extend(inside);
         }
         self.identify(PartId::new(Kind::Checker, slug), id, found.version.into());
+        self.total_sources.insert(slug.clone(), found.total_source());
         self.checkers.insert(slug.clone(), found.settings.unwrap_or_default());
         self.course.checkers.push(checker);
         Ok(())

@@ -133,7 +133,6 @@ impl Sender<'_> {
     ) -> Result<()> {
         let (scratch, mut local, mut zips) = (Scratch::new()?, Vec::new(), Vec::new());
         let target = format!("{}/{}", self.course, request.assignment);
-        let settings = request.settings.get_or_insert_default();
         for (name, files) in [("tests.zip", tests), (PUBLIC_TESTS, public)] {
             if files.is_empty() {
                 continue;
@@ -141,10 +140,12 @@ impl Sender<'_> {
             let path = scratch.path().join(local.len().to_string());
             let bundle = self.files.bundle(files, &path, self.session).await?;
             if name != PUBLIC_TESTS {
+                let about_total = bundle.propose_total(request, self.session).await?;
+                let settings = request.settings.get_or_insert_default();
                 settings.has_setup = bundle.has_setup;
                 request.setup_digest.clone_from(&bundle.setup_digest);
                 settings.reads_metadata = bundle.reads_metadata;
-                for warning in bundle.warnings(settings) {
+                for warning in about_total.into_iter().chain(bundle.warnings(settings)) {
                     (self.listener.note)(&format!("{target}: {}", warning.replace("COURSE/ASSIGNMENT", &target)));
                 }
             }
@@ -153,7 +154,7 @@ impl Sender<'_> {
             zips.push(zip);
             local.push(LocalFile::named(path, name));
         }
-        settings.upload_id = self.upload(&local, &zips).await?;
+        request.settings.get_or_insert_default().upload_id = self.upload(&local, &zips).await?;
         Ok(())
     }
 

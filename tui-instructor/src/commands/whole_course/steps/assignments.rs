@@ -237,6 +237,7 @@ impl Planner<'_> {
             settings.reads_metadata = current.reads_metadata;
         }
         let total = match checker.total {
+            0 if self.is_new(&part) => None,
             0 => Some(self.target_points(slug)).filter(|points| *points > 0 && self.differs_in(&part, "total")),
             total => Some(total),
         };
