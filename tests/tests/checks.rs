@@ -446,3 +446,25 @@ END
     let prompt = tutored.fake().requests()[0].to_string();
     assert!(prompt.contains("line 2: h = m // 60") && !prompt.contains("canary"), "{prompt}");
 }
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn why_explains_the_newer_of_run_and_attempt() {
+    let fixture = Fixture::new();
+    let class = &fixture.class;
+    class.file(
+        "new/autograding.json",
+        r#"{"tests": [{"name": "a", "run": "python3 a.py", "output": "1", "points": 2}]}"#,
+    );
+    let [tests, work] = ["new", "a.py"].map(|name| class.cluster.path(name).display().to_string());
+    class.instructor.run(&["checker", "set", "cs101/hw1", &tests, "--public", &tests]).ok();
+    let _runner = fixture.start_runner("first");
+    class.file("a.py", "print(2)");
+    class.student.run(&["check", "run", "cs101/hw1", &work, "--remote"]).ok();
+    class.file("a.py", "print(1)");
+    let why = || class.student.run(&["check", "why", "cs101/hw1"]).json();
+    assert_eq!(why()["diagnosis"]["lines"][0]["text"], "print(2)");
+    class.student.run(&["submit", "cs101/hw1", &work]).ok();
+    assert_eq!(fixture.await_grade("ada"), "30", "the tests' 2 points earn all 30");
+    assert_eq!(why()["attempt"], 1);
+}

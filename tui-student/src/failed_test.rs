@@ -51,15 +51,20 @@ pub async fn submitted_files(assignment: &AssignmentRef, attempt: u32, session: 
 
 /// Returns the files of a working folder. Only source files are read. Other files are listed with empty text.
 pub fn local_files(folder: &Path) -> Result<Vec<SourceFile>> {
+    Ok(read_files(&lectern_client::walk_directory(folder)?.files))
+}
+
+/// Reads the source files among `local`. Other files are listed with empty text.
+pub fn read_files(local: &[lectern_client::LocalFile]) -> Vec<SourceFile> {
     let (mut files, mut read) = (Vec::new(), 0);
-    for file in lectern_client::walk_directory(folder)?.files {
+    for file in local {
         let is_wanted = read < MAX_FILES && file.path.metadata().is_ok_and(|it| is_code(&file.name, it.len()));
         read += usize::from(is_wanted);
         // Ignore read errors, because an editor may be replacing the file right now.
         let bytes = if is_wanted { std::fs::read(&file.path).unwrap_or_default() } else { Vec::new() };
         files.push(source_file(&file.name, &bytes));
     }
-    Ok(files)
+    files
 }
 
 /// Returns a test's output, as the student sees it. Falls back to the output of the whole run, because some checkers

@@ -10,15 +10,25 @@ use lectern_cli::public_tests::{self, ALLOW_SETUP, Run};
 use lectern_cli::remote_tests::{self, RemoteRun};
 use lectern_cli::{Error, Result, Session, assignment, check, guest, output, starter, text};
 use lectern_client::{Code, LocalFile};
+use lectern_diagnosis::{SourceFile, diagnose};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
+use super::last_run;
 use super::piped::{Content, Piped};
 use super::submit::content_root;
 use crate::cli::RunArgs;
+use crate::failed_test;
 
 /// If a student submits text instead of files, the tests receive the text in a file with this name.
 const TEXT_FILE: &str = "submission.txt";
+
+/// The work that a run tests.
+struct Tested<'a> {
+    assignment: &'a AssignmentRef,
+    sources: Vec<SourceFile>,
+    args: &'a RunArgs,
+}
 
 pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
     let is_piped = args.name.is_some() || guest::is_on() || args.paths == [Path::new("-")];
@@ -29,10 +39,11 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
         let (assignment, files) = find_work(args.assignment.clone(), &args.paths, &args.folder, session)?;
         (assignment, files, None)
     };
+    let tested = Tested { assignment: &assignment, sources: failed_test::read_files(&files), args: &args };
     if args.remote.unwrap_or_else(|| !public_tests::can_run_here()) {
         public_tests::find(&assignment, session).await?;
         let remote = RemoteRun::begin(&assignment, files.clone(), session).await?;
-        return run_remotely(&remote, files.len(), &args, session).await;
+        return run_remotely(&remote, &tested, session).await;
     }
     let prepare = || Run::prepare(&assignment, files.clone(), args.allow_setup, session);
     let run = prepare().await?;
@@ -49,7 +60,7 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
         match RemoteRun::begin(&assignment, files.clone(), session).await {
             Ok(remote) => {
                 note(&format!("Not run on this machine: {}.", problem.trim_end_matches('.')), session);
-                return run_remotely(&remote, files.len(), &args, session).await;
+                return run_remotely(&remote, &tested, session).await;
             }
             // The tests can't run on the server or locally. The local error only says that `lectern-runner` isn't
             // installed, so return the server's error, which is more useful to the student.
@@ -66,13 +77,13 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
             note("Nothing was submitted.", session);
             Ok(())
         }
-        local => show(&local?, Value::Null, "Nothing was submitted.", &args, session),
+        local => show(&local?, Value::Null, "Nothing was submitted.", &tested, session).await,
     }
 }
 
 /// Sends the files to the server for testing and prints the result. Ctrl-C cancels the run and deletes it.
-async fn run_remotely(remote: &RemoteRun, files: usize, args: &RunArgs, session: &Session) -> Result<()> {
-    let files = text::count(files, "file", "files");
+async fn run_remotely(remote: &RemoteRun, tested: &Tested<'_>, session: &Session) -> Result<()> {
+    let files = text::count(tested.sources.len(), "file", "files");
     note(&format!("Sending {files} to the server for testing.\n{}", remote_tests::PRIVACY), session);
     let line = Spinner::new(session.is_json());
     let on_wait = |found: &v1::Check| line.set_message(&format!("Automatic tests: {}", check::status_text(found)));
@@ -89,11 +100,11 @@ async fn run_remotely(remote: &RemoteRun, files: usize, args: &RunArgs, session:
     let run = finished.map_err(|error| error.with_advice("nothing was submitted; try again later"))?;
     let quota = json!({ "runs_left": run.runs_left, "runs_per_day": run.runs_per_day });
     let closing = format!("Nothing was submitted. You have {}.", remote_tests::runs_left(&run));
-    show(&run.check.unwrap_or_default(), quota, &closing, args, session)
+    show(&run.check.unwrap_or_default(), quota, &closing, tested, session).await
 }
 
 /// Prints the test results. Returns an error if the tests didn't run, or if a test failed and `--exit-code` was given.
-fn show(found: &v1::Check, quota: Value, closing: &str, args: &RunArgs, session: &Session) -> Result<()> {
+async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_>, session: &Session) -> Result<()> {
     let mut value = json!({ "check": check::to_json(found) });
     if !quota.is_null() {
         value["remote"] = quota;
@@ -102,7 +113,17 @@ fn show(found: &v1::Check, quota: Value, closing: &str, args: &RunArgs, session:
         .show(value, || format!("Automatic tests: {}\n{}", check::status_text(found), check::describe(found, false)))?;
     note(closing, session);
     let report = found.report.as_ref().ok_or_else(not_run)?;
-    if args.exit_code && check::is_failing(&check::summarise(report)) {
+    last_run::save(tested.assignment, found, &tested.sources, session).await;
+    if let Some(test) = report.tests.iter().find(|test| !test.passed) {
+        // An ssh gate keeps nothing for a later `check why`.
+        if guest::is_on() {
+            let diagnosis = diagnose(&failed_test::visible_output(test, report), &tested.sources);
+            note(&text::clean_body(&format!("\nWhy \"{}\" failed:\n\n{diagnosis}", test.name)), session);
+        } else {
+            note(&format!("To find the cause: check why {}", tested.assignment), session);
+        }
+    }
+    if tested.args.exit_code && check::is_failing(&check::summarise(report)) {
         return Err(Error::refused(Code::FailedPrecondition, "TESTS_FAILED", "some tests failed"));
     }
     Ok(())

@@ -8,6 +8,7 @@ mod course;
 mod draft;
 mod extend;
 mod grade;
+mod last_run;
 mod mirror;
 pub mod outbox;
 mod own_data;

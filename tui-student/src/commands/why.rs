@@ -2,10 +2,12 @@
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, Session, check, output, text, tutor};
-use lectern_diagnosis::{Diagnosis, TestQuestion, diagnose};
+use lectern_client::outbox::is_cluster_unavailable;
+use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
+use super::last_run;
 use crate::cli::WhyArgs;
 use crate::failed_test;
 
@@ -14,14 +16,9 @@ const MAX_NAMES: usize = 5;
 
 pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let assignment = &args.assignment;
-    let Some(found) = check::get(assignment, "", args.attempt, session).await? else {
-        if args.attempt > 0 {
-            return Err(Error::usage(format!("you have no tested attempt {} at {assignment}", args.attempt)));
-        }
-        return Err(Error::usage(format!(
-            "{assignment} has no automatic tests, or nothing was submitted since they were set"
-        )));
-    };
+    let (found, files_of_run) = find_result(&args, session).await?;
+    let subject =
+        if files_of_run.is_some() { "your last `check run`".into() } else { format!("attempt {}", found.attempt) };
     let Some(report) = &found.report else {
         return Err(Error::usage(format!("attempt {} has no result: {}", found.attempt, check::status_text(&found))));
     };
@@ -29,10 +26,13 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let Some(test) = choose(report, args.test.as_deref())? else {
         let hidden = if found.hidden_tests > 0 { " Hidden tests are not explained." } else { "" };
         return session.show(json!({"attempt": found.attempt, "test": null, "diagnosis": null}), || {
-            format!("No test that you can see failed in attempt {}.{hidden}", found.attempt)
+            format!("No test that you can see failed in {subject}.{hidden}")
         });
     };
-    let files = failed_test::submitted_files(assignment, found.attempt, session).await?;
+    let files = match files_of_run {
+        Some(files) => files,
+        None => failed_test::submitted_files(assignment, found.attempt, session).await?,
+    };
     let visible = failed_test::visible_output(test, report);
     if args.tutor {
         let question = TestQuestion::new(args.question.as_deref().unwrap_or_default(), &test.name, &visible, &files);
@@ -42,7 +42,10 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let names: Vec<&str> = failed.iter().map(|it| &*it.name).collect();
     let value =
         json!({"attempt": found.attempt, "test": test.name, "failed_tests": names, "diagnosis": to_json(&diagnosis)});
-    session.show(value, || format!("✗ {}\n\n{}", text::clean(&test.name), text::clean_body(&diagnosis.to_string())))?;
+    let origin = if found.attempt == 0 { format!(" (in {subject})") } else { String::new() };
+    session.show(value, || {
+        format!("✗ {}{origin}\n\n{}", text::clean(&test.name), text::clean_body(&diagnosis.to_string()))
+    })?;
     if !session.is_json() {
         let others = list(failed.iter().copied().filter(|it| it.name != test.name));
         let others =
@@ -50,6 +53,28 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
         output::note(&format!("\n{others}Nothing was sent. To ask the tutor about your code, add --tutor."));
     }
     Ok(())
+}
+
+/// Returns the named attempt's result, or else the newer of the latest attempt and the last `check run`. A run comes
+/// with its files, and has the attempt number 0.
+async fn find_result(args: &WhyArgs, session: &Session) -> Result<(v1::Check, Option<Vec<SourceFile>>)> {
+    let assignment = &args.assignment;
+    let run = last_run::read(assignment, session).await.filter(|_| args.attempt == 0);
+    let submitted = match check::get(assignment, "", args.attempt, session).await {
+        Err(error) if run.is_some() && is_cluster_unavailable(&error) => None,
+        other => other?,
+    };
+    match (submitted, run) {
+        (Some(submitted), Some((run, _))) if submitted.queued_at_ms >= run.queued_at_ms => Ok((submitted, None)),
+        (_, Some((run, files))) => Ok((run, Some(files))),
+        (Some(submitted), None) => Ok((submitted, None)),
+        (None, None) if args.attempt > 0 => {
+            Err(Error::usage(format!("you have no tested attempt {} at {assignment}", args.attempt)))
+        }
+        (None, None) => Err(Error::usage(format!(
+            "you have no test result for {assignment}. If it has automatic tests, use `check run` or submit first"
+        ))),
+    }
 }
 
 /// Returns the failed test that matches `name`. Without a name, returns the first failed test, if any.
