@@ -459,6 +459,7 @@ fn why_explains_the_newer_of_run_and_attempt() {
     let [tests, work] = ["new", "a.py"].map(|name| class.cluster.path(name).display().to_string());
     class.instructor.run(&["checker", "set", "cs101/hw1", &tests, "--public", &tests]).ok();
     let _runner = fixture.start_runner("first");
+    fixture.await_trial();
     class.file("a.py", "print(2)");
     class.student.run(&["check", "run", "cs101/hw1", &work, "--remote"]).ok();
     class.file("a.py", "print(1)");
