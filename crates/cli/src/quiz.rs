@@ -2,6 +2,7 @@
 
 use clap::Subcommand;
 use lectern_grading::decimal::Decimal;
+use lectern_grading::scientific::Scientific;
 use lectern_items::{keep_name, kind_name, when_name};
 use lectern_proto::v1::{self, ItemKind, QuizAttemptState};
 use serde_json::json;
@@ -262,8 +263,10 @@ fn option_label(number: u32, options: &[String]) -> String {
 
 /// Returns a warning if the answer to a numeric question isn't a number.
 pub fn non_numeric_warning(kind: ItemKind, typed: &str) -> Option<&'static str> {
-    let is_invalid =
-        kind == ItemKind::Numeric && !typed.trim().is_empty() && Decimal::interpretations(typed).next().is_none();
+    let is_invalid = kind == ItemKind::Numeric
+        && !typed.trim().is_empty()
+        && Decimal::interpretations(typed).next().is_none()
+        && Scientific::parse(typed).is_none();
     is_invalid.then_some("This is not a number. Write it like 0.25, -3 or 6e23.")
 }
 

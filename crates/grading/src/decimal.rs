@@ -87,7 +87,7 @@ impl Decimal {
 
 /// Removes the thousands separators from a number such as `1,234.5`, `1.234,5` or `1 234`. Returns `None` if the number
 /// has no thousands separators. A lone `.` is always treated as the decimal point.
-fn strip_thousands_separators(text: &str) -> Option<String> {
+pub(crate) fn strip_thousands_separators(text: &str) -> Option<String> {
     let text = text.trim();
     let (sign, digits) = text.split_at(text.len() - text.trim_start_matches(['+', '-', '\u{2212}']).len());
     let separator = digits.chars().find(|c| THOUSANDS_SEPARATORS.contains(c))?;

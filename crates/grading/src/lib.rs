@@ -48,6 +48,7 @@ pub mod points;
 pub mod results;
 pub mod rubric;
 pub mod scheme;
+pub mod scientific;
 pub mod statistics;
 
 pub use course::{Course, Group, GroupTotals, Rules, Tally, Work};

@@ -90,6 +90,8 @@ pub const COURSE_FOLDERS: u32 = 10;
 /// From this level, students download pages without comments, pictures cause no notifications, and materials and
 /// modules record a release by hand.
 pub const HIDDEN_MATERIAL: u32 = 11;
+/// From this level, the answer to a numeric question can be very large or very small.
+pub const SCIENTIFIC_NUMBERS: u32 = 11;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.

@@ -16,7 +16,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_grading::decimal::Decimal;
+use lectern_grading::scientific;
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1::{Answer, ItemContent, ItemKind, ItemRegrade, RegradeRule};
 use unicode_normalization::UnicodeNormalization;
@@ -144,14 +144,7 @@ fn earned_fraction(
             (to_i64(good.len()).saturating_sub(to_i64(bad.len())).max(0), to_i64(all).max(1))
         }
         ItemKind::Numeric => {
-            // The text may have several readings: `1,000` can mean one or a thousand.
-            let numbers: Vec<Decimal> = Decimal::interpretations(typed.text).collect();
-            let right = |value: &str, tolerance: &str| {
-                let (value, tolerance) = (Decimal::parse(value), Decimal::parse(tolerance).or(Decimal::parse("0")));
-                value
-                    .zip(tolerance)
-                    .is_some_and(|(value, tolerance)| numbers.iter().any(|number| number.is_within(value, tolerance)))
-            };
+            let right = |value: &str, tolerance: &str| scientific::is_right(typed.text, value, tolerance);
             all_or_nothing(
                 item.numbers.iter().any(|it| right(&it.value, &it.tolerance))
                     || also_right.iter().any(|it| right(&it.text, "")),

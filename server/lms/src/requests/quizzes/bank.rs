@@ -21,7 +21,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits};
 /// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let contents = validate_items(&access.course, &request.items)?;
+    let contents = validate_items(&access.course, &request.items, tx.context.feature_level)?;
     let first_number = access.course.last_item_number + 1;
     let bytes = contents.iter().map(Message::encoded_len).sum();
     usage::charge_text(tx, &access.course, None, bytes)?;
@@ -51,7 +51,7 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
 pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v1::CheckItemsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    let mut items = validate_items(&access.course, &request.items)?;
+    let mut items = validate_items(&access.course, &request.items, view.store.feature_level()?)?;
     if view.store.feature_level()? < levels::OPTION_WEIGHTS {
         // Drop the weights as an older node would, so that the questions can still be imported.
         items.iter_mut().flat_map(|item| &mut item.options).for_each(|option| option.weight = 0);
@@ -69,7 +69,7 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     }
     let stored = bank::version(&*tx.store, &item.item_id, item.version)?;
     let content = unknown_fields::keep(tx, &request.content.clone().unwrap_or_default(), Some(&stored))?;
-    let content = content::check(&content)?;
+    let content = content::check(&content, tx.context.feature_level)?;
     usage::charge_text(tx, &access.course, None, content.encoded_len())?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
@@ -164,7 +164,7 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
 }
 
 /// Validates and normalizes new questions. On failure, the refusal lists every invalid question.
-fn validate_items(course: &CourseRecord, items: &[ItemContent]) -> Result<Vec<ItemContent>> {
+fn validate_items(course: &CourseRecord, items: &[ItemContent], feature_level: u32) -> Result<Vec<ItemContent>> {
     if items.is_empty() {
         return refuse(because::no_questions_given());
     }
@@ -174,7 +174,7 @@ fn validate_items(course: &CourseRecord, items: &[ItemContent]) -> Result<Vec<It
     }
     let (mut contents, mut problems) = (Vec::new(), Vec::new());
     for (content, position) in items.iter().zip(1..) {
-        match content::check(content) {
+        match content::check(content, feature_level) {
             Ok(content) => contents.push(content),
             Err(Failure::Refused(refusal)) => {
                 let subject: String = content.prompt.chars().take(60).collect();

@@ -1,6 +1,7 @@
 //! Validates and normalizes a question's content.
 
 use lectern_grading::decimal::Decimal;
+use lectern_grading::scientific;
 use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
 
 use crate::records::quizzes::score;
@@ -24,7 +25,7 @@ pub(crate) const MAX_DIFFICULTY: u32 = 5;
 ///
 /// Fields that don't apply to the question's kind are rejected. If they were dropped silently, the author's text would
 /// be lost.
-pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
+pub(crate) fn check(content: &ItemContent, feature_level: u32) -> Result<ItemContent> {
     let mut content = content.clone();
     content.prompt = content.prompt.trim().to_owned();
     if content.prompt.is_empty() {
@@ -42,7 +43,7 @@ pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
     check_kind(&content)?;
     check_options(&mut content)?;
     check_weights(&content)?;
-    check_numbers(&mut content.numbers)?;
+    check_numbers(&mut content.numbers, feature_level)?;
     check_accepted(&mut content)?;
     Ok(content)
 }
@@ -142,25 +143,35 @@ fn check_weights(content: &ItemContent) -> Result<()> {
     Ok(())
 }
 
-fn check_numbers(numbers: &mut [NumericAnswer]) -> Result<()> {
+/// Returns a number as it is stored, or `None` if the text is no number.
+pub(crate) fn normalize_number(text: &str, feature_level: u32) -> Option<String> {
+    if feature_level >= levels::SCIENTIFIC_NUMBERS {
+        scientific::normalize(text)
+    } else {
+        Decimal::parse(text).map(|number| number.to_string())
+    }
+}
+
+fn check_numbers(numbers: &mut [NumericAnswer], feature_level: u32) -> Result<()> {
     if numbers.len() > MAX_ACCEPTED_ANSWERS {
         return refuse(because::too_many_numbers(&MAX_ACCEPTED_ANSWERS));
     }
     for number in numbers {
-        let Some(value) = Decimal::parse(&number.value) else {
+        let Some(value) = normalize_number(&number.value, feature_level) else {
             let value = &number.value;
             return refuse(because::bad_number(&value));
         };
-        number.value = value.to_string();
+        number.value = value;
         if number.tolerance.trim().is_empty() {
             number.tolerance.clear();
             continue;
         }
-        let Some(tolerance) = Decimal::parse(&number.tolerance).filter(|tolerance| !tolerance.is_negative()) else {
+        let Some(tolerance) = normalize_number(&number.tolerance, feature_level).filter(|it| !it.starts_with('-'))
+        else {
             let tolerance = &number.tolerance;
             return refuse(because::bad_tolerance(&tolerance));
         };
-        number.tolerance = tolerance.to_string();
+        number.tolerance = tolerance;
     }
     Ok(())
 }

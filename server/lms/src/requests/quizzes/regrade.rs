@@ -190,7 +190,9 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
         ItemKind::Ordering => because::one_right_order(),
         ItemKind::Essay => because::essay_regrade(),
         _ if typed && text.is_empty() => because::no_text_also_right(),
-        ItemKind::Numeric if lectern_grading::decimal::Decimal::parse(&text).is_none() => because::number_also_right(),
+        ItemKind::Numeric if super::content::normalize_number(&text, tx.context.feature_level).is_none() => {
+            because::number_also_right()
+        }
         _ if typed && !regrade.options.is_empty() => because::regraded_answer_is_typed(),
         _ if !typed && (regrade.options.is_empty() || !options_exist) => because::no_option_also_right(),
         _ if !typed && !text.is_empty() => because::regraded_answer_is_chosen(),

@@ -34,7 +34,7 @@ refusals! {
     option_twice(option) InvalidArgument: "the option `{option}` is there twice";
     too_many_numbers(most) TooMany: "at most {most} numbers can be right";
     bad_number(value) InvalidArgument: "`{value}` is not a number",
-        "write it like 3.14 or 6.02e3, with at most twelve decimals";
+        "write it like 3.14 or 6.02e3";
     bad_tolerance(tolerance) InvalidArgument: "`{tolerance}` is not a tolerance", "write it like 0.01";
     too_many_accepted(most) TooMany: "at most {most} answers can be accepted";
     practice_not_waiting(number) WrongState: "question {number} is not waiting for an answer", "ask for the next one";
