@@ -447,6 +447,31 @@ fn teammates_keep_each_others_work() {
 }
 
 #[test]
+fn former_teams_work_stays_out() {
+    let class = Class::with_nodes(1);
+    let bob = team_up(&class);
+    let carl = class.another_student("carl");
+    class.instructor.run_line("team set cs101 pairs Blue carl").ok();
+    let homework = Homework::new(&class, "moved", &["--teams", "pairs"]);
+    for (student, name) in [(&bob, "bob"), (&carl, "carl")] {
+        let clone = homework.clone_as(student, name);
+        clone.commit(&format!("{name}.py"), name);
+        clone.ok(&["push"]);
+    }
+    let old = homework.clone_to("old");
+    class.instructor.run_line("team set cs101 pairs Red bob").ok();
+    class.instructor.run_line("team set cs101 pairs Blue carl ada").ok();
+    old.commit("ada.py", "ada");
+    old.fails(&["push"], "your team changed from Red to Blue");
+    old.ok(&MERGE);
+    old.fails(&["push"], "this push has the former team's work");
+    let new = homework.clone_to("new");
+    new.commit("ada.py", "ada");
+    new.ok(&["push"]);
+    assert_eq!(homework.counted_files(), "ada.py carl.py run.sh walk.py");
+}
+
+#[test]
 fn clones_from_release_0_2_0_keep_working() {
     let class = Class::with_nodes(1);
     let bob = team_up(&class);

@@ -78,7 +78,10 @@ pub fn files(
         let content = match entry.kind {
             Kind::File => entry,
             Kind::Submodule => {
-                problems.push(format!("{} is a submodule, whose files are not in this commit", entry.path));
+                problems.push(format!(
+                    "{} is a submodule, whose files are not in this commit; commit them as ordinary files",
+                    entry.path
+                ));
                 continue;
             }
             Kind::Link => match resolve_link(entry, &by_path, |link| objects.read_small(link))? {
@@ -88,7 +91,10 @@ pub fn files(
                     continue;
                 }
                 Target::Outside => {
-                    problems.push(format!("{} is a link that leads out of the repository", entry.path));
+                    problems.push(format!(
+                        "{} is a link that leads out of the repository; untrack it with `git rm --cached`",
+                        entry.path
+                    ));
                     continue;
                 }
             },

@@ -31,6 +31,7 @@ mod repository;
 mod service;
 mod starter;
 mod submission;
+mod team_change;
 
 use std::path::Path;
 use std::process::ExitCode;

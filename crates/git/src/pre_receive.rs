@@ -11,6 +11,7 @@ use crate::history::History;
 use crate::rebuild::Main;
 use crate::repository::{self, Repository, inherited_git};
 use crate::submission::{self, Push};
+use crate::team_change::{self, TeamChange};
 use crate::{pushed, starter};
 
 /// The maximum size of the hook's input, which is git's list of ref updates.
@@ -39,6 +40,8 @@ pub struct Connection {
     pub stores_packs: bool,
     /// The name and hexadecimal digest of each starter file, from every version except the current one.
     pub earlier_starters: Vec<(String, String)>,
+    /// Set if the student has submitted this assignment with another team.
+    pub team_change: Option<TeamChange>,
 }
 
 impl Connection {
@@ -53,6 +56,7 @@ impl Connection {
             master: history.pushed_to_master(),
             stores_packs: history.stores_packs,
             earlier_starters: history.earlier_starter_files(),
+            team_change: None,
         }
     }
 
@@ -124,18 +128,36 @@ async fn submit(session: &Session) -> Result<()> {
     if starter::is_unchanged(commit)? {
         return Err(Error::local_file("these are the unchanged starter files; commit your work, then push again"));
     }
+    require_own_team(commit, &connection)?;
     require_no_loss(commit, &connection, options.force)?;
     let master = connection.master || pushed::is_to_master(&updates);
     submission::submit(&Push { commit, assignment, late: options.late, master }, &connection, session).await
+}
+
+fn contains(commit: &str, ancestor: &str) -> bool {
+    repository::run(&mut inherited_git(&["merge-base", "--is-ancestor", ancestor, commit])).is_ok()
+}
+
+/// Refuses a push that would add a former team's commits to the history.
+fn require_own_team(commit: &str, connection: &Connection) -> Result<()> {
+    let Some(TeamChange { summary, commits, is_recent }) = &connection.team_change else { return Ok(()) };
+    let Main { tip, unstored, .. } = &connection.main;
+    let is_submitted = |former: &str| tip.iter().chain(unstored).any(|tip| contains(tip, former));
+    if commits.iter().any(|former| contains(commit, former) && !is_submitted(former)) {
+        let advice = team_change::ADVICE;
+        return Err(Error::local_file(format!("{summary}, and this push has the former team's work. {advice}")));
+    }
+    if *is_recent {
+        output::note(&format!("Note: {summary}. Everything in this push counts for the new team."));
+    }
+    Ok(())
 }
 
 /// Refuses a push that would lose work, because `commit` doesn't descend from the latest attempt. A student can force
 /// such a push, unless the latest attempt is shared with teammates.
 fn require_no_loss(commit: &str, connection: &Connection, force: bool) -> Result<()> {
     let Connection { main: Main { tip, unstored, .. }, attempt, .. } = connection;
-    let is_ancestor = |ancestor: &String| {
-        repository::run(&mut inherited_git(&["merge-base", "--is-ancestor", ancestor, commit])).is_ok()
-    };
+    let is_ancestor = |ancestor: &String| contains(commit, ancestor);
     if tip.is_none() || tip.iter().chain(unstored).any(is_ancestor) {
         return Ok(());
     }

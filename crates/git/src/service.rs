@@ -12,6 +12,7 @@ use crate::local::{self, Local};
 use crate::pre_receive::{self, Connection};
 use crate::rebuild::Rebuild;
 use crate::repository::{Repository, run};
+use crate::team_change::{self, TeamChange};
 use crate::{commit, submission};
 
 /// A server-side git program that handles a connection.
@@ -160,10 +161,7 @@ async fn serve_push(
     match &connection.main.tip {
         Some(tip) if Connection::is_unread(repository) => {
             if caller.local.is_some() && connection.main.unstored.is_none() && !local::has_merged(tip) {
-                output::note(&format!(
-                    "Your branch lacks attempt {}. Run `git pull --no-rebase` to get it.",
-                    connection.attempt
-                ));
+                output::note(&advice_when_behind(repository, &connection, tip));
                 return Ok(());
             }
             // The push has not failed, so don't let this error make git report a failure.
@@ -173,6 +171,18 @@ async fn serve_push(
             Ok(())
         }
         _ => Ok(()),
+    }
+}
+
+fn advice_when_behind(repository: &Repository, connection: &Connection, tip: &str) -> String {
+    let pull = format!("Your branch lacks attempt {}. Run `git pull --no-rebase` to get it.", connection.attempt);
+    let Some(TeamChange { summary, commits, is_recent }) = &connection.team_change else { return pull };
+    let is_submitted = |commit: &str| run(&mut repository.git(&["merge-base", "--is-ancestor", commit, tip])).is_ok();
+    // If the former team submitted without git, its commits are unknown.
+    if (commits.is_empty() && *is_recent) || commits.iter().any(|it| local::has_merged(it) && !is_submitted(it)) {
+        format!("Don't pull: {summary}. {}.", team_change::ADVICE)
+    } else {
+        pull
     }
 }
 
@@ -188,7 +198,10 @@ async fn prepare_push(repository: &Repository, assignment: &AssignmentRef, sessi
         repository.set_branch("main", tip)?;
         repository.set_branch("master", tip)?;
     }
-    let connection = Connection::new(assignment, &rebuild.history, main);
+    let mut connection = Connection::new(assignment, &rebuild.history, main);
+    if rebuild.history.latest().is_some() {
+        connection.team_change = TeamChange::read(assignment, session).await?;
+    }
     connection.save(repository)?;
     repository.install_hook()?;
     Ok(connection)
