@@ -154,6 +154,7 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         failures: 0,
         maybe_applied: false,
     };
+    let mut busy = None;
     loop {
         let node = client.nodes().pick(raw.kind != Kind::Read, &state.avoid);
         client.nodes().resolve(&node, state.deadline.saturating_duration_since(Instant::now())).await;
@@ -174,9 +175,13 @@ async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, C
         };
         let pause = state.backoff.next_pause();
         if Instant::now() + pause + MIN_ATTEMPT_TIME >= deadline {
+            // If the deadline cut this attempt short, the previous answer says more.
+            let was_cut_short = !failure.has_server_reason() && time_limit < options.attempt_timeout;
+            let failure = busy.filter(|_| was_cut_short).unwrap_or(failure);
             client.update_link(|link| link.down(&failure.message));
             return Err(deadline_error(client, &state, &failure, raw).await);
         }
+        busy = Some(failure).filter(|failure| failure.reason == "BUSY");
         tokio::time::sleep(pause).await;
     }
 }

@@ -1,6 +1,7 @@
 //! The material service: modules, materials, and the text and images of their pages.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use lectern_extract::{PageImage, TEXT_VERSION};
 use lectern_lms::materials;
@@ -20,6 +21,9 @@ const MAX_PAGES: u32 = 100;
 const MAX_RESPONSE_BYTES: usize = 2 << 20;
 /// The maximum width and height of a page's image, in pixels.
 const MAX_IMAGE_SIDE: u16 = 2_048;
+/// How long a call waits for a document's text. After a longer silence, the client would take this node for dead, and
+/// start the same work on another.
+const MAX_WAIT: Duration = Duration::from_secs(1);
 
 service! {
     MaterialService {
@@ -73,7 +77,9 @@ impl Api {
             let (api, token_id, file_id) = (api.clone(), token_id.clone(), file_id.clone());
             async move { api.read_chunk_as_user(&token_id, &file_id, &digest).await }
         };
-        self.pages.for_account(&account, format, file, read_chunk).await
+        // The extraction continues, and the client's retry finds its result.
+        let reading = tokio::time::timeout(MAX_WAIT, self.pages.for_account(&account, format, file, read_chunk));
+        reading.await.unwrap_or_else(|_| Err(errors::busy("the document is still being read")))
     }
 
     /// Returns the image of a page, reading the file with the permissions of the token's owner.
