@@ -1,9 +1,10 @@
 //! Subcommands that list, read and download course materials.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use lectern_client::Code;
+use lectern_client::{Code, LocalFile};
 use lectern_proto::v1;
 use serde_json::json;
 
@@ -52,7 +53,7 @@ pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
                 transfer::print_file(&file, session).await?;
                 return mark_opened(&material, session).await;
             }
-            let path = output.unwrap_or_else(|| transfer::local_name(&file.name));
+            let path = output.unwrap_or_else(|| transfer::local_name(&file_to_save(&file).name));
             let wanted = transfer::Download { file, path };
             let saved = transfer::save_all(std::slice::from_ref(&wanted), force, session).await?[0];
             mark_opened(&material, session).await?;
@@ -69,6 +70,37 @@ pub async fn get(material: &AssignmentRef, session: &Session) -> Result<v1::Mate
 
 fn with_list_advice(error: Error, material: &AssignmentRef) -> Error {
     error.if_not_found(format!("run `material list {}`", material.course))
+}
+
+/// Returns a material's path, such as `week1/notes.md`.
+pub fn path_of(material: &v1::Material) -> &str {
+    material.file.as_ref().map_or("", |file| &file.name)
+}
+
+/// Names a material's new file. It stays in the directory of the old one, so that links still work.
+pub async fn replacement(material: &AssignmentRef, path: &Path, session: &Session) -> Result<LocalFile> {
+    let file = LocalFile::new(path)?;
+    Ok(match path_of(&get(material, session).await?).rsplit_once('/') {
+        Some((directory, _)) => LocalFile::named(path, &format!("{directory}/{}", file.name)),
+        None => file,
+    })
+}
+
+/// Returns a material's file without the directories in its name.
+pub fn file_to_save(file: &v1::FileRef) -> v1::FileRef {
+    v1::FileRef { name: file.name.rsplit('/').next().unwrap_or_default().into(), ..file.clone() }
+}
+
+/// Returns true if the reader shows a material with its links and pictures.
+pub fn is_page(material: &v1::Material) -> bool {
+    material.kind() == v1::MaterialKind::Markdown || lectern_extract::is_notebook(path_of(material))
+}
+
+/// Leaves out the pictures that a reader reaches through a page.
+pub fn without_pictures_of_pages(materials: &[v1::Material]) -> Vec<&v1::Material> {
+    let pages: BTreeSet<String> =
+        materials.iter().filter(|it| is_page(it)).map(|it| format!("material/{}", it.slug)).collect();
+    materials.iter().filter(|it| !it.used_by.iter().any(|text| pages.contains(text))).collect()
 }
 
 /// Whom a list of materials is for.
@@ -122,7 +154,11 @@ pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Resu
     });
     session.show(value, || {
         let module_name = |id: &str| modules.iter().find(|module| module.module_id == id).map_or("–", |it| &it.name);
-        let rows = materials.iter().map(|material| {
+        let listed = match viewer {
+            Viewer::Staff => materials.iter().collect(),
+            Viewer::Student => without_pictures_of_pages(&materials),
+        };
+        let rows = listed.into_iter().map(|material| {
             vec![
                 material.slug.clone(),
                 material.title.clone(),

@@ -12,6 +12,7 @@
 //! by its cell and its line number within that cell.
 
 mod json;
+mod markdown;
 mod outputs;
 mod sources;
 
@@ -19,6 +20,7 @@ use serde::de::{Error as _, MapAccess, SeqAccess};
 
 use crate::sanitise;
 use json::Sink;
+pub use markdown::notebook_markdown;
 use outputs::Outputs;
 
 /// The maximum size of a notebook's file. Most of a large notebook is pictures, which are skipped.

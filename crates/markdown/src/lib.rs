@@ -1,12 +1,17 @@
-//! Finds the comments and pictures in a course's texts, so that the server can keep them from students.
+//! Finds the comments and pictures in a course's texts, so that the server can keep them from students. Also
+//! resolves links, so that the server, the reader and `course check` agree on where one leads.
 
 mod comments;
+mod paths;
 mod pictures;
+mod title;
 
 use pulldown_cmark::{Options, Parser};
 
 pub use comments::without_comments;
-pub use pictures::{Pictures, is_picture, picture_key};
+pub use paths::{MaterialIndex, is_index, linked_path, local_path, path_key};
+pub use pictures::{Pictures, html_addresses, is_picture, markdown_cells, picture_key};
+pub use title::title;
 
 /// The size of the largest file that is searched for comments and pictures. Lectern's reader shows no larger text.
 pub const MAX_DOCUMENT_BYTES: u64 = 8 << 20;

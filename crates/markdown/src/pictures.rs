@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use percent_encoding::percent_decode_str;
 use pulldown_cmark::{Event, Tag};
 use serde_json::Value;
-use unicode_normalization::UnicodeNormalization as _;
 
-use crate::{Format, comments, extension};
+use crate::{Format, comments, extension, local_path, path_key};
 
 /// Nodes use this list when they mark notifications as read, so changing it needs a feature level.
 const EXTENSIONS: [&str; 11] = ["png", "jpg", "jpeg", "gif", "svg", "webp", "avif", "bmp", "tif", "tiff", "heic"];
@@ -17,13 +15,12 @@ pub fn is_picture(file_name: &str) -> bool {
     EXTENSIONS.contains(&&*extension(file_name))
 }
 
-/// Returns the key by which a path is matched with a picture. Materials have no directories, so that is the file's
-/// name, in lower case.
+/// Returns a picture's file name, in the form for comparing.
 pub fn picture_key(path: &str) -> String {
-    path.rsplit(['/', '\\']).next().unwrap_or(path).to_lowercase().nfc().collect()
+    path_key(path.rsplit(['/', '\\']).next().unwrap_or(path))
 }
 
-/// The local pictures that a text uses, each by its [`picture_key`].
+/// The local pictures that a text uses, each by the [`path_key`] of its relative path.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pictures {
     /// The pictures that a reader sees, or can open through a link.
@@ -60,8 +57,9 @@ fn unindent(text: &str) -> String {
     text.lines().map(str::trim_start).collect::<Vec<_>>().join("\n")
 }
 
-fn markdown_cells(notebook: &str) -> Vec<String> {
-    let notebook: Value = serde_json::from_str(notebook).unwrap_or_default();
+/// Returns the text of each Markdown cell of a notebook.
+pub fn markdown_cells(notebook: &str) -> Vec<String> {
+    let notebook: Value = serde_json::from_str(notebook.trim_start_matches('\u{feff}')).unwrap_or_default();
     let cells = notebook["cells"].as_array().into_iter().flatten();
     let source = |cell: &Value| match &cell["source"] {
         Value::Array(lines) => lines.iter().filter_map(Value::as_str).collect(),
@@ -80,12 +78,12 @@ fn keys(markdown: &str) -> Vec<String> {
             _ => {}
         }
     }
-    keys.extend(addresses(&html).into_iter().filter_map(key));
+    keys.extend(html_addresses(&html).into_iter().filter_map(key));
     keys
 }
 
 /// Returns the values of all `src` and `href` attributes, with or without quotes.
-fn addresses(mut html: &str) -> Vec<&str> {
+pub fn html_addresses(mut html: &str) -> Vec<&str> {
     let mut found = Vec::new();
     while let Some((before, after)) = html.split_once('=') {
         html = after.trim_start();
@@ -105,8 +103,7 @@ fn addresses(mut html: &str) -> Vec<&str> {
 
 /// Returns the key of the picture at `address`, or `None` if that is no picture or is on the web.
 fn key(address: &str) -> Option<String> {
-    let path = percent_decode_str(address.split(['#', '?']).next()?).decode_utf8_lossy();
-    (is_picture(&path) && !path.contains(':') && !path.starts_with("//")).then(|| picture_key(&path))
+    local_path(address).filter(|path| is_picture(path)).map(|path| path_key(&path))
 }
 
 #[cfg(test)]
@@ -123,7 +120,8 @@ mod tests {
             ("<body>\n\n      <a href=\"tree.png\">a</a>", Format::Html),
             (r#"{"cells": [{"cell_type": "markdown", "source": ["a\n", "![](tree.png)"]}]}"#, Format::Notebook),
         ] {
-            assert_eq!(Vec::from_iter(Pictures::of(text, format).shown), ["tree.png"], "{text}");
+            let names: Vec<String> = Pictures::of(text, format).shown.iter().map(|path| picture_key(path)).collect();
+            assert_eq!(names, ["tree.png"], "{text}");
         }
     }
 

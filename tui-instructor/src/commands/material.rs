@@ -82,7 +82,10 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
                 None => None,
             };
             let upload_id = match file {
-                Some(file) => Some(transfer::upload(&material.course, &[file], session).await?),
+                Some(file) => {
+                    let file = lectern_cli::material::replacement(&material, &file, session).await?;
+                    Some(transfer::upload_named(&material.course, &[file], session).await?)
+                }
                 None => None,
             };
             let request = v1::UpdateMaterialRequest {

@@ -163,7 +163,9 @@ macro_rules! changes {
                     Made::CreateMaterial(call_with_key(session, key, request, reply).await?)
                 }
                 Change::ReplaceMaterial { path, mut request } => {
-                    request.upload_id = Some(env.upload(key, &request.course, None, &[path], reply).await?);
+                    let material = lectern_cli::args::AssignmentRef::new(&request.course, &request.material);
+                    let file = async { Ok(vec![lectern_cli::material::replacement(&material, &path, session).await?]) };
+                    request.upload_id = Some(env.upload_listed(key, &request.course, file, reply).await?);
                     Made::UpdateMaterial(call_with_key(session, key, request, reply).await?)
                 }
                 Change::AddAssignment { starter, files, mut request } => {

@@ -4,9 +4,11 @@
 //! DIR/cs101/index.md              links to all materials, grouped by module
 //! DIR/cs101/syllabus.md
 //! DIR/cs101/Week 1/notes-1.pdf    a material, saved under its unique short name
+//! DIR/cs101/labs/data/sales.csv   a material with a path, where its neighbours' links and programs expect it
 //! DIR/cs101/materials/index.md    a material without a module, if its name clashes with the index or syllabus
 //! ```
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use lectern_cli::args::{CourseArg, ForceArg};
@@ -74,6 +76,12 @@ fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Mate
         index.extend(["\n- [Syllabus](<", SYLLABUS, ">)\n"]);
     }
     let no_module = v1::Module::default();
+    let module_of = |it: &v1::Material| modules.iter().find(|module| module.module_id == it.module_id);
+    let mut taken: BTreeSet<String> = materials
+        .iter()
+        .filter(|it| !lectern_cli::material::path_of(it).contains('/'))
+        .map(|it| path(module_of(it).unwrap_or(&no_module), it).to_lowercase())
+        .collect();
     for module in modules.iter().chain([&no_module]) {
         let mut in_module = materials.iter().filter(|material| material.module_id == module.module_id).peekable();
         if in_module.peek().is_some() && !module.name.is_empty() {
@@ -83,7 +91,9 @@ fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Mate
             index.push('\n');
         }
         for material in in_module {
-            let path = path(module, material);
+            let own_path = lectern_cli::transfer::local_name_with_slashes(lectern_cli::material::path_of(material));
+            let is_free = own_path.contains('/') && taken.insert(own_path.to_lowercase());
+            let path = if is_free { own_path } else { path(module, material) };
             index.extend(["- [", &*text::clean(&material.title), "](<", &path, ">)\n"]);
             files.push(MirrorFile { path, content: Content::Stored(material.file.clone().unwrap_or_default()) });
         }

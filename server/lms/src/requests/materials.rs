@@ -247,8 +247,9 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
     let former = FormerStudents::for_caller(view.store, &access)?;
     let shown = records.into_iter().map(|material| to_proto_with(view, &access, material, sections.as_ref(), &former));
     let mut materials: Vec<v1::Material> = shown.collect::<StoreResult<_>>()?;
-    for material in materials.iter_mut().filter(|_| access.is_staff()) {
-        material.used_by = picture_keys.get(&material.material_id).map(|key| uses.texts(key)).unwrap_or_default();
+    for material in &mut materials {
+        material.used_by =
+            picture_keys.get(&material.material_id).map(|key| uses.texts(key, access.is_staff())).unwrap_or_default();
     }
     Ok(v1::ListMaterialsResponse { materials, next_page_token })
 }

@@ -78,7 +78,8 @@ impl<P: SharedScreens> LinksScreen<P> {
 
     /// Follows a link. `materials` is `None` if the course's materials have not been loaded.
     fn follow(&mut self, address: String, materials: Option<&[v1::Material]>, cx: &mut Cx<'_, P>) {
-        match resolve(&address, materials.unwrap_or_default(), &self.attachments) {
+        let page = self.origin.as_ref().map_or("", lectern_cli::material::path_of);
+        match resolve(page, &address, materials.unwrap_or_default(), &self.attachments) {
             Target::Web if lectern_cli::guest::is_on() => copy(address, cx),
             Target::Web => self.browsing = Some((cx.kit(KitWork::Open(address.clone().into())), address)),
             Target::Heading(anchor) => match self.origin.clone() {

@@ -2,6 +2,7 @@
 
 use std::marker::PhantomData;
 
+use lectern_cli::material::{file_to_save, path_of, without_pictures_of_pages};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -78,9 +79,8 @@ impl<P: SharedScreens> MaterialsScreen<P> {
 /// Builds one row per material, sorted by module and then by position.
 fn rows(library: &Library) -> Vec<Row> {
     let module_index = |id: &str| library.modules.iter().position(|module| module.module_id == id);
-    let mut rows: Vec<Row> = library
-        .materials
-        .iter()
+    let mut rows: Vec<Row> = without_pictures_of_pages(&library.materials)
+        .into_iter()
         .map(|material| Row {
             material: material.clone(),
             module: module_index(&material.module_id).map(|at| library.modules[at].name.clone()).unwrap_or_default(),
@@ -116,7 +116,7 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        let file = self.selected_file().cloned();
+        let file = self.selected_file().map(file_to_save);
         match *action {
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
@@ -190,10 +190,23 @@ pub(super) fn is_word_document(material: &v1::Material) -> bool {
     material.file.as_ref().is_some_and(|file| lectern_extract::is_docx(&file.name))
 }
 
+pub(super) fn is_notebook(material: &v1::Material) -> bool {
+    lectern_extract::is_notebook(path_of(material))
+}
+
+/// Returns true for source code and data that are plain text.
+pub(super) fn is_source(material: &v1::Material) -> bool {
+    const EXTENSIONS: &str = "c cc cpp cs css csv go h hpp hs java jl js json kt m ml py qmd r rb rkt rmd rs rst s scala \
+                              sh sql tex toml ts tsv yaml yml";
+    let extension = path_of(material).rsplit_once('.').map_or("", |(_, extension)| extension);
+    EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension))
+}
+
 /// Returns a one-word label for the material's kind, such as `PDF`.
 pub fn kind(material: &v1::Material) -> &'static str {
     match material.kind() {
         _ if is_word_document(material) => "Word",
+        _ if is_notebook(material) => "notebook",
         _ if super::pictures::is_picture(material) => "picture",
         v1::MaterialKind::Pdf => "PDF",
         v1::MaterialKind::Text => "text",

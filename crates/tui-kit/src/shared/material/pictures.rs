@@ -67,6 +67,8 @@ pub(super) fn is_picture(material: &v1::Material) -> bool {
 #[derive(Debug, Default)]
 pub struct InlinePictures {
     course: String,
+    /// The path of the document, if it is a material.
+    page: String,
     /// Every picture address that has been queued so far, so that no picture is loaded twice.
     known: HashSet<String>,
     /// The addresses that remain to be loaded. The next one is at the end.
@@ -78,6 +80,11 @@ pub struct InlinePictures {
 }
 
 impl InlinePictures {
+    /// Creates a loader for the pictures of a material.
+    pub(super) fn within(material: &v1::Material) -> Self {
+        Self { page: lectern_cli::material::path_of(material).into(), ..Self::default() }
+    }
+
     /// Starts loading the pictures in `view` that haven't been queued yet. `course` is the slug of the document's
     /// course.
     pub fn load<P: SharedScreens>(&mut self, course: &str, view: &MarkdownView, cx: &mut Cx<'_, P>) {
@@ -111,7 +118,7 @@ impl InlinePictures {
             _ => {}
         }
         while let Some(address) = self.waiting.pop() {
-            if let Target::Material(material, _) = resolve(&address, &self.materials, &[])
+            if let Target::Material(material, _) = resolve(&self.page, &address, &self.materials, &[])
                 && (is_picture(material) || material.kind() == v1::MaterialKind::Pdf)
             {
                 let (course, material) = (self.course.clone(), material.slug.clone());

@@ -56,6 +56,9 @@ impl MaterialPreview {
         let content = match self.first_page(material) {
             Some(Ok(page)) if !page.trim().is_empty() => match material.kind() {
                 v1::MaterialKind::Markdown => return markdown::lines(page, width, ctx),
+                _ if list::is_notebook(material) => {
+                    return markdown::lines(&lectern_extract::notebook_markdown(page), width, ctx);
+                }
                 v1::MaterialKind::Pdf => flow::paragraphs(page),
                 _ => page.clone(),
             },
@@ -69,5 +72,8 @@ impl MaterialPreview {
 
 fn has_text(material: &v1::Material) -> bool {
     use v1::MaterialKind::{Markdown, Pdf, Text};
-    matches!(material.kind(), Markdown | Pdf | Text) || list::is_word_document(material)
+    matches!(material.kind(), Markdown | Pdf | Text)
+        || list::is_word_document(material)
+        || list::is_notebook(material)
+        || list::is_source(material)
 }

@@ -112,17 +112,18 @@ impl<P: SharedScreens> ReaderScreen<P> {
     /// Creates a reader for a material in the course with the slug `course`.
     pub fn new(course: &str, material: v1::Material) -> Self {
         let text = match material.kind() {
-            _ if super::list::is_word_document(&material) => Text::Paged(Reader::new()),
+            _ if list::is_word_document(&material) || list::is_source(&material) => Text::Paged(Reader::new()),
             v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
-            v1::MaterialKind::Markdown => {
+            _ if lectern_cli::material::is_page(&material) => {
                 Text::Markdown { view: MarkdownView::with_links(), pages: BTreeMap::new(), total: None, failure: None }
             }
-            v1::MaterialKind::Other | v1::MaterialKind::Unspecified => Text::None,
+            _ => Text::None,
         };
         Self {
             course: course.into(),
             marked_opened: material.opened,
             picture: pictures::is_picture(&material).then(|| PagePicture::new(course, &material, 1)),
+            inline_pictures: InlinePictures::within(&material),
             material,
             text,
             pending_pages: BTreeMap::new(),
@@ -130,7 +131,6 @@ impl<P: SharedScreens> ReaderScreen<P> {
             saver: Saver::default(),
             start_page: None,
             start_anchor: String::new(),
-            inline_pictures: InlinePictures::default(),
             program: PhantomData,
         }
     }
@@ -210,7 +210,12 @@ impl<P: SharedScreens> ReaderScreen<P> {
                 pages.extend(answer.pages.into_iter().map(|page| (page.number, page.text)));
                 // Join the pages without a blank line, which would break a formula or table that spans two pages.
                 let lines = pages.values().map(|page| page.strip_suffix('\n').unwrap_or(page));
-                view.set(&lines.collect::<Vec<_>>().join("\n"));
+                let text = lines.collect::<Vec<_>>().join("\n");
+                view.set(&if list::is_notebook(&self.material) {
+                    lectern_extract::notebook_markdown(&text)
+                } else {
+                    text
+                });
                 if !self.start_anchor.is_empty() {
                     view.go_to_anchor(&self.start_anchor);
                 }
@@ -340,7 +345,8 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        if self.saver.act_on_file(action, self.material.file.as_ref(), cx) {
+        let file = self.material.file.as_ref().map(lectern_cli::material::file_to_save);
+        if self.saver.act_on_file(action, file.as_ref(), cx) {
             if *action == VIEW {
                 self.mark_opened(cx);
             }

@@ -1,8 +1,7 @@
 //! Resolves the links in a course's documents.
-//!
-//! Authors write documents in a local folder or on another site, so links often use relative paths. The server doesn't
-//! store materials in folders, so a link is matched only by the last segments of its path.
 
+use lectern_cli::material::path_of;
+use lectern_markdown::MaterialIndex;
 use lectern_proto::v1;
 use percent_encoding::percent_decode_str;
 
@@ -27,8 +26,13 @@ pub(super) enum Target<'a> {
     Missing,
 }
 
-/// Resolves the address of a link.
-pub(super) fn resolve<'a>(address: &str, materials: &'a [v1::Material], attachments: &'a [v1::FileRef]) -> Target<'a> {
+/// Resolves the address of a link. `page` is the path of the material that has the link, or empty for another text.
+pub(super) fn resolve<'a>(
+    page: &str,
+    address: &str,
+    materials: &'a [v1::Material],
+    attachments: &'a [v1::FileRef],
+) -> Target<'a> {
     if is_web_address(address) {
         return Target::Web;
     }
@@ -43,7 +47,6 @@ pub(super) fn resolve<'a>(address: &str, materials: &'a [v1::Material], attachme
     }
     let mut segments = path.rsplit('/');
     let (name, folder) = (segments.next().unwrap_or_default(), segments.next().unwrap_or_default());
-    let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
     if ["", "task.md"].contains(&name) && !["", ".", ".."].contains(&folder) {
         let is_assignment = !name.is_empty() || segments.next() == Some("assignments");
         if is_assignment {
@@ -58,13 +61,12 @@ pub(super) fn resolve<'a>(address: &str, materials: &'a [v1::Material], attachme
     if let Some(file) = attachments.iter().find(|file| has_name(file)) {
         return Target::Attachment(file);
     }
-    let with_slug = |slug: &str| materials.iter().find(|material| material.slug.eq_ignore_ascii_case(slug));
-    let of_folder = ["", "index", "README"].contains(&stem).then(|| with_slug(folder)).flatten();
-    let found = of_folder
-        .or_else(|| materials.iter().find(|material| material.file.as_ref().is_some_and(has_name)))
-        .or_else(|| with_slug(name))
-        .or_else(|| with_slug(stem));
-    found.map_or(Target::Missing, |material| Target::Material(material, decode(fragment)))
+    let index = MaterialIndex::new(materials.iter().map(|material| (&*material.slug, path_of(material))));
+    match index.find(page, &path) {
+        Some(at) => Target::Material(&materials[at], decode(fragment)),
+        None if name == "syllabus.md" && !materials.is_empty() => Target::Syllabus,
+        None => Target::Missing,
+    }
 }
 
 #[cfg(test)]
@@ -79,7 +81,7 @@ mod tests {
             ..Default::default()
         };
         let all = [material("week1", "index.md"), material("week2", "index.md"), material("fig", "my fig.png")];
-        let found = |address: &str| resolve(address, &all, &[]);
+        let found = |address: &str| resolve("", address, &all, &[]);
         assert_eq!(found("img/my%20fig.png"), Target::Material(&all[2], String::new()));
         assert_eq!(found("../week2/index.md#loops"), Target::Material(&all[1], "loops".into()));
         assert_eq!(found("week2.html"), Target::Material(&all[1], String::new()));

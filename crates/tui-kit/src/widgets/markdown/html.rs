@@ -86,15 +86,22 @@ fn tag_replacement(tag: &str, with_address: bool, images: &mut Vec<String>) -> S
     }
 }
 
-/// Returns the value of a quoted attribute, or an empty string if it is missing or unquoted.
+/// Returns the value of an attribute, with or without quotes, or an empty string if it is missing.
 pub fn attribute(tag: &str, name: &str) -> String {
-    let lower = tag.to_ascii_lowercase();
-    let value = lower.find(&format!(" {name}=")).map(|at| &tag[at + name.len() + 2..]);
-    let quoted = value.and_then(|value| {
-        let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''))?;
-        value[1..].split(quote).next()
-    });
-    quoted.unwrap_or_default().to_owned()
+    let mut rest = tag.strip_suffix("/>").or_else(|| tag.strip_suffix('>')).unwrap_or(tag);
+    while let Some((before, after)) = rest.split_once('=') {
+        let after = after.trim_start();
+        let parts = match after.chars().next() {
+            Some(quote @ ('"' | '\'')) => after[1..].split_once(quote).or(Some((&after[1..], ""))),
+            _ => after.split_once(char::is_whitespace),
+        };
+        let (value, next) = parts.unwrap_or((after, ""));
+        if before.split_whitespace().next_back().is_some_and(|found| found.eq_ignore_ascii_case(name)) {
+            return value.into();
+        }
+        rest = next;
+    }
+    String::new()
 }
 
 #[cfg(test)]
@@ -109,6 +116,7 @@ mod tests {
         assert_eq!(read("Vec<T> and <a href='x'>"), "Vec<T> and <a href='x'>");
         assert_eq!(read("a <!-- not\nshown --> b <"), "a  b <");
         assert_eq!(read("<img width=3 SRC='a.png' alt=\"A cat\">"), "[picture: A cat <a.png>]");
+        assert_eq!(read("<img alt='a src=b'\nsrc = img/a.png/>"), "[picture: a src=b <img/a.png>]");
         assert_eq!(read("<img src=\"data:image/png;base64,xx\">"), "[picture]");
     }
 

@@ -53,7 +53,7 @@ fn picture_is_released_with_its_page() {
     assert_eq!(seen(&class, "ada"), [false, true, false, true]);
     assert_eq!(seen(&class, "tom"), [true; 4]);
     assert_eq!(list(&class, "tom")[1].used_by, ["material/lab", "material/solved"]);
-    assert!(list(&class, "ada").iter().all(|it| it.used_by.is_empty()));
+    assert_eq!(list(&class, "ada")[0].used_by, ["material/lab"]);
     let request = v1::ListNotificationsRequest::default();
     let news = class.world.query("ada", |view| notifications::list_notifications(view, &request)).unwrap();
     assert_eq!(news.notifications.iter().map(|it| &it.material_slug).collect::<Vec<_>>(), ["lab"]);

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_markdown::{Format, Pictures, is_picture, picture_key};
+use lectern_markdown::{Format, Pictures, is_picture, linked_path, picture_key};
 use lectern_proto::internal::v1::{AnnouncementRecord, AssignmentRecord, ItemRecord, MaterialRecord};
 use lectern_proto::v1::MaterialKind;
 
@@ -20,22 +20,26 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
-/// Returns the key by which texts refer to a material, or `None` if it isn't a picture.
+/// Returns the path by which texts refer to a material, or `None` if it isn't a picture.
 pub(super) fn key_of(store: &dyn Store, material: &MaterialRecord) -> StoreResult<Option<String>> {
     if material.kind() != MaterialKind::Other {
         return Ok(None);
     }
     let name = file::file_ref(store, &material.file_id)?.name;
-    Ok(is_picture(&name).then(|| picture_key(&name)))
+    Ok(is_picture(&name).then(|| linked_path("", &name)))
 }
 
-/// The uses of a course's pictures, by key.
+/// The uses of a course's pictures.
 #[derive(Default)]
-pub(super) struct PictureUses(BTreeMap<String, Uses>);
+pub(super) struct PictureUses {
+    by_path: BTreeMap<String, Uses>,
+    /// For the pictures that no text names by their exact path.
+    by_name: BTreeMap<String, Uses>,
+}
 
 #[derive(Default)]
 struct Uses {
-    /// The number of materials that have this key.
+    /// The number of materials that have this path or name.
     materials: usize,
     /// The texts that use the picture, named as in `Material.used_by`. True if the text shows it to the caller.
     texts: BTreeMap<String, bool>,
@@ -67,7 +71,8 @@ impl PictureUses {
             }
             Ok(())
         })?;
-        let in_questions = uses.0.values().flat_map(|it| it.texts.keys()).any(|name| name.starts_with("question/"));
+        let in_questions =
+            uses.by_name.values().flat_map(|it| it.texts.keys()).any(|name| name.starts_with("question/"));
         paging::each(store, tables::Assignments, &course, usize::MAX, |it: AssignmentRecord| {
             if !it.deleted {
                 uses.add_task(view, access, &it)?;
@@ -82,30 +87,49 @@ impl PictureUses {
 
     /// Returns true if the caller, a student, may not see the picture yet.
     pub(super) fn hides(&self, key: &str) -> bool {
-        let Some(uses) = self.0.get(key).filter(|uses| !uses.texts.is_empty()) else { return false };
+        let Some(uses) = self.of(key).filter(|uses| !uses.texts.is_empty()) else { return false };
         let mut hidden = uses.texts.values().map(|is_shown| !is_shown);
         // If pictures share a name, any of them could be the one that a hidden text means.
         if uses.materials > 1 { hidden.any(|it| it) } else { hidden.all(|it| it) }
     }
 
-    /// Returns the names of the texts that use the picture.
-    pub(super) fn texts(&self, key: &str) -> Vec<String> {
-        self.0.get(key).map(|uses| uses.texts.keys().cloned().collect()).unwrap_or_default()
+    /// Returns the names of the texts that use the picture. A student gets only the materials that show it to them.
+    pub(super) fn texts(&self, key: &str, is_staff: bool) -> Vec<String> {
+        let texts = self.of(key).into_iter().flat_map(|uses| &uses.texts);
+        let known = texts.filter(|(name, is_shown)| is_staff || (**is_shown && name.starts_with("material/")));
+        known.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// A picture without a directory may have lost it, so every text that uses its name counts, unless that text
+    /// can mean a namesake.
+    fn of(&self, path: &str) -> Option<&Uses> {
+        let named = self.by_name.get(&picture_key(path))?;
+        let exact = self.by_path.get(path).filter(|uses| uses.materials == 1 && !uses.texts.is_empty());
+        Some(exact.filter(|_| path.contains('/') || named.materials > 1).unwrap_or(named))
     }
 
     fn add(&mut self, text: &str, pictures: &Pictures, is_readable: bool) {
-        for key in pictures.shown.union(&pictures.commented) {
-            let is_shown = self.0.entry(key.clone()).or_default().texts.entry(text.into()).or_default();
-            *is_shown |= is_readable && pictures.shown.contains(key);
+        self.add_from("", text, pictures, is_readable);
+    }
+
+    /// Adds the pictures of a text whose links start at the path `page`.
+    fn add_from(&mut self, page: &str, text: &str, pictures: &Pictures, is_readable: bool) {
+        for link in pictures.shown.union(&pictures.commented) {
+            for uses in [self.by_path.entry(linked_path(page, link)), self.by_name.entry(picture_key(link))] {
+                let is_shown = uses.or_default().texts.entry(text.into()).or_default();
+                *is_shown |= is_readable && pictures.shown.contains(link);
+            }
         }
     }
 
     fn add_material(&mut self, view: &View<'_>, material: &MaterialRecord) -> Result<()> {
         let file = view.store.record(tables::Files, &key1(&material.file_id))?.unwrap_or_default();
         if is_picture(&file.name) {
-            self.0.entry(picture_key(&file.name)).or_default().materials += 1;
+            self.by_name.entry(picture_key(&file.name)).or_default().materials += 1;
+            self.by_path.entry(linked_path("", &file.name)).or_default().materials += 1;
         } else if let Some(summary) = document::summary(view.store, &file)? {
-            self.add(&format!("material/{}", material.slug), &summary.pictures, released_with_module(view, material)?);
+            let name = format!("material/{}", material.slug);
+            self.add_from(&file.name, &name, &summary.pictures, released_with_module(view, material)?);
         }
         Ok(())
     }
@@ -116,7 +140,7 @@ impl PictureUses {
             // A task's link opens its own starter file, even if a material has the same name.
             let starter = file::file_refs(view.store, &task.attachment_file_ids)?;
             let starter: BTreeSet<String> = starter.iter().map(|file| picture_key(&file.name)).collect();
-            pictures.shown.retain(|key| !starter.contains(key));
+            pictures.shown.retain(|key| !starter.contains(&picture_key(key)));
             self.add(&format!("assignment/{}", task.slug), &pictures, assignment::is_open_to(view, access, task)?);
         }
         Ok(())
