@@ -211,3 +211,66 @@ fn windows_checkout_changes_nothing() {
     assert!(fs::read_to_string(pulled.join("materials/crlf.md")).expect("it exists").ends_with("New\n"));
     assert!(pulled.join(".gitattributes").exists());
 }
+
+#[test]
+fn renames_are_followed_or_refused() {
+    let example = Example::new();
+    for week in ["one", "two"] {
+        example.write(&format!("materials/{week}/notes.md"), &format!("# Week {week}\n![](tree.png)\n"));
+        example.write(&format!("materials/{week}/tree.png"), week);
+    }
+    example.course("apply", &["--yes"]).ok();
+    example.run("material update demo/two-notes --release never");
+    let rename = |old: &str, new: &str| fs::rename(example.dir.join(old), example.dir.join(new)).unwrap();
+    rename("materials/two", "materials/second");
+    example.course("apply", &["--yes"]).ok();
+    assert_eq!(example.publish("demo"), json!(["one-notes", "one-tree", "welcome"]));
+
+    example.write("notes.md", "# Replaced\n");
+    example.run(&format!("material update demo/one-notes --file {}", example.dir.join("notes.md").display()));
+    example.course("pull", &[]).ok();
+    assert!(example.read("materials/one/notes.md").ends_with("# Replaced\n"));
+    example.assert_in_step();
+
+    rename("assignments/hw1", "assignments/doubling");
+    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "LIKELY_RENAME");
+    example.course("apply", &["--yes", "--new", "doubling"]).ok();
+}
+
+#[test]
+fn folder_has_the_files_that_git_has() {
+    let mut example = Example::new();
+    example.git("init");
+    example.write(".git/info/exclude", "mine.py\n");
+    for (name, content) in [(".gitignore", "*.dat\n"), ("input.dat", "1"), ("output.dat", "2"), ("mine.py", "3")] {
+        example.write(&format!("assignments/hw1/starter/{name}"), content);
+    }
+    example.git("add --force assignments/hw1/starter/input.dat");
+    example.course("apply", &["--yes"]).ok();
+    let shown = example.run("assignment show demo/hw1").to_string();
+    assert_eq!(["input.dat", "output.dat", "mine.py"].map(|name| shown.contains(name)), [true, false, false]);
+
+    example.dir = example.class.cluster.path("pulled");
+    example.course("pull", &["--course", "demo"]).ok();
+    example.assert_in_step();
+}
+
+#[test]
+fn colleague_cannot_undo_an_uncommitted_apply() {
+    let mut example = Example::new();
+    for line in ["init", "add .", "commit -m First", "clone . ../colleague"] {
+        example.git(line);
+    }
+    for (old, new) in [("# attempts = 5", "attempts = 5"), ("attempts = 5", "attempts = 6")] {
+        example.edit(TASK, old, new);
+        example.course("apply", &["--yes"]).ok();
+    }
+    example.git("commit -am Attempts");
+    example.dir = example.class.cluster.path("colleague");
+    example.edit("materials/welcome.md", "Start", "Begin");
+    example.git("commit -am Page");
+    example.course("apply", &["--yes"]).refused(REFUSED, "OLD_CHECKOUT");
+    example.git("pull --no-rebase --no-edit");
+    example.edit(TASK, "attempts = 6", "attempts = 7");
+    example.course("apply", &["--yes"]).ok();
+}

@@ -9,13 +9,21 @@ use serde_json::Value;
 use crate::merge::is_set_after_creation;
 use crate::parts::{Kind, Part, PartId, Parts};
 
-/// The name of the base entry whose `id` holds the last applied git commit. Every other entry is named after a course
-/// part, as in `assignment:hw1`, so the names can't collide.
+/// The name of the base entry whose `id` holds the last applied git commit. A part's entry has a name such as
+/// `assignment:hw1`, so the names can't collide.
 const COMMIT: &str = "commit";
 /// The name of a marker field in a base entry. It means that the course part was pulled from the server into a folder,
 /// but was never applied from a folder. No real field has this name.
 const ONLY_PULLED: &str = "only pulled";
+/// The start of the names of the entries that describe the last apply's uncommitted files.
+const UNCOMMITTED: &str = "uncommitted:";
+/// The name of an entry that exists if git decided which files the folder has.
+const FOLLOWS_GIT: &str = "follows git";
+const MAX_ID_BYTES: usize = 400;
 const DIGEST_BYTES: usize = 16;
+
+/// The git blob id of each file that differs from its commit, by path. The id of a removed file is empty.
+pub type Uncommitted = BTreeMap<String, String>;
 
 /// The server's ids of a course's parts. A rubric, quiz, checker or extension has the id of its assignment.
 pub type Ids = BTreeMap<PartId, String>;
@@ -101,10 +109,43 @@ impl Base {
         self.entries.get(COMMIT).map(|entry| entry.id.as_str())
     }
 
-    /// Records the git commit that is being applied.
-    pub fn set_commit(&mut self, commit: &str) {
-        self.entries
-            .insert(COMMIT.into(), BaseEntry { name: COMMIT.into(), id: commit.into(), ..BaseEntry::default() });
+    /// Returns the files that were last applied without being committed.
+    pub fn uncommitted(&self) -> Uncommitted {
+        let file = |entry: &BaseEntry| {
+            let (_number, blob) = entry.name.strip_prefix(UNCOMMITTED)?.split_once(':')?;
+            Some((entry.id.clone(), blob.to_owned()))
+        };
+        self.entries.values().filter_map(file).collect()
+    }
+
+    /// Returns a name for the last applied commit together with its uncommitted files.
+    pub fn revision(&self) -> Option<String> {
+        let files = serde_json::json!(self.uncommitted()).to_string();
+        let commit = self.commit()?;
+        Some(if files == "{}" { commit.into() } else { format!("{commit}{}", blake3::hash(files.as_bytes())) })
+    }
+
+    /// Records the git commit that is being applied, and the files that differ from it.
+    pub fn set_commit(&mut self, commit: &str, uncommitted: &Uncommitted) {
+        self.entries.retain(|name, _| !name.starts_with(UNCOMMITTED));
+        self.note(COMMIT.into(), commit);
+        for (number, (path, blob)) in uncommitted.iter().filter(|(path, _)| path.len() <= MAX_ID_BYTES).enumerate() {
+            self.note(format!("{UNCOMMITTED}{number}:{blob}"), path);
+        }
+    }
+
+    /// Returns false if the course came from a folder whose files were chosen without asking git, as in Lectern 0.3.
+    pub fn follows_git(&self) -> bool {
+        self.entries.contains_key(FOLLOWS_GIT) || !self.entries.values().any(was_applied)
+    }
+
+    /// Records that git decides which files the folder has.
+    pub fn set_follows_git(&mut self) {
+        self.note(FOLLOWS_GIT.into(), "");
+    }
+
+    fn note(&mut self, name: String, id: &str) {
+        self.entries.insert(name.clone(), BaseEntry { name, id: id.into(), ..BaseEntry::default() });
     }
 
     /// Removes the entries whose recorded server id differs from the current one in `ids`. The id changes when somebody
@@ -167,7 +208,8 @@ impl Base {
         }
         let known: BTreeSet<String> =
             folder.0.iter().map(|part| &part.id).chain(live.keys().copied()).map(PartId::name).collect();
-        self.entries.retain(|name, _| name == COMMIT || known.contains(name));
+        let is_note = |name: &str| name == COMMIT || name == FOLLOWS_GIT || name.starts_with(UNCOMMITTED);
+        self.entries.retain(|name, _| is_note(name) || known.contains(name));
     }
 
     /// Records the result of a pull. If a part of `folder` has no base yet, the server's values become its base.

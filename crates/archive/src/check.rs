@@ -16,7 +16,8 @@ use crate::kinds::{Assignment, Checker, Item, StoredFile};
 use crate::parts::{Fault, Kind, Part, PartId, Parts};
 
 const MAX_FILE_NAME_BYTES: usize = 400;
-const MAX_TITLE_BYTES: usize = 200;
+const MAX_MATERIALS: usize = 2_000;
+pub(crate) const MAX_TITLE_BYTES: usize = 200;
 const MAX_BODY_BYTES: usize = 64 * 1024;
 const MAX_DIFFICULTY: u32 = 5;
 /// Fields that may contain line breaks and tabs.
@@ -147,6 +148,11 @@ impl Check<'_> {
             for slug in &group.never_drop {
                 self.require("never_drop", Kind::Assignment, slug);
             }
+        }
+        if course.materials.len() > MAX_MATERIALS {
+            self.part = PartId::single(Kind::Course);
+            let count = course.materials.len();
+            self.report("content", format!("the course has {count} materials, and the limit is {MAX_MATERIALS}"));
         }
         for material in &course.materials {
             self.part = PartId::new(Kind::Material, &material.slug);

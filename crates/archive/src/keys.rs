@@ -21,7 +21,7 @@ pub fn slugify(text: &str) -> String {
     shortened_slug(text, MAX_SLUG_CHARS)
 }
 
-fn shortened_slug(text: &str, max_chars: usize) -> String {
+pub(crate) fn shortened_slug(text: &str, max_chars: usize) -> String {
     let plain: String = text.nfkd().filter(|c| !is_combining_mark(*c)).collect();
     let plain = plain.to_lowercase().replace('ß', "ss");
     let words: Vec<&str> = plain.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();

@@ -26,13 +26,14 @@ pub mod merge;
 mod normalize;
 mod parts;
 mod read;
+mod renames;
 mod shift;
 #[cfg(test)]
 mod testing;
 mod values;
 mod write;
 
-pub use base::{Base, Ids};
+pub use base::{Base, Ids, Uncommitted};
 pub use check::course as check;
 pub use course::Course;
 pub use keys::{ServerIds, match_keys, slugify};
@@ -44,6 +45,7 @@ pub use manifest::{FORMAT, VERSION};
 pub use normalize::normalize;
 pub use parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};
 pub use read::Archive;
+pub use renames::{Rename, renames};
 pub use shift::{Shift, first_date};
 pub use write::Writer;
 

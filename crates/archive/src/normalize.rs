@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_grading::decimal::Decimal;
-use lectern_grading::{late_rule, results, rubric};
+use lectern_grading::{late_rule, results, rubric, scientific};
 use lectern_proto::{DEFAULT_COURSE_QUOTA, DEFAULT_GRACE_SECONDS, DEFAULT_STUDENT_QUOTA, v1};
 use unicode_normalization::UnicodeNormalization as _;
 
@@ -25,7 +24,7 @@ pub fn normalize(course: &mut Course) {
     course.modules.iter_mut().for_each(|module| line(&mut module.name));
     for material in &mut course.materials {
         line(&mut material.title);
-        material.file.name = material.file.name.rsplit('/').next().unwrap_or_default().nfc().collect();
+        material.file.name = material.file.name.nfc().collect();
         material.file.executable = false;
     }
     course.materials.sort_by_key(|material| material.module);
@@ -118,7 +117,7 @@ fn question(item: &mut Item) -> Option<i64> {
     let mut seen = BTreeSet::new();
     content.accepted.retain(|text| seen.insert(text.to_lowercase().split_whitespace().collect::<Vec<_>>().join(" ")));
     for text in content.numbers.iter_mut().flat_map(|number| [&mut number.value, &mut number.tolerance]) {
-        *text = Decimal::parse(text).map_or_else(|| text.trim().to_owned(), |number| number.to_string());
+        *text = scientific::normalize(text).unwrap_or_else(|| text.trim().to_owned());
     }
     let points = content.points;
     item.item = Item::new(&v1::Item { content: Some(content), ..Default::default() }).ok()?.item;

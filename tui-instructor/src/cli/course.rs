@@ -94,9 +94,9 @@ pub enum CourseCommand {
         /// The course, such as `cs101`.
         course: CourseArg,
     },
-    /// Write a small example of a course folder.
+    /// Make a course folder of a repository, or write a small example.
     Init {
-        /// The new folder. Its name becomes the course's short name.
+        /// The repository, or a new folder. Its name becomes the course's short name.
         dir: PathBuf,
     },
     /// Check a course folder for mistakes, without a server.

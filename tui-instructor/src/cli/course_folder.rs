@@ -47,6 +47,9 @@ pub struct ApplyCourseArgs {
     /// Apply a git checkout that lacks the commit that was applied last, as after a rebase.
     #[arg(long)]
     pub force: bool,
+    /// Create this part although it looks like a renamed one. `all` covers every part.
+    #[arg(long, value_name = "KEY")]
+    pub new: Vec<String>,
 }
 
 /// The arguments of `course pull`.

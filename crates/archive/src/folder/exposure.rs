@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use lectern_markdown::{Format, MAX_DOCUMENT_BYTES, is_picture, picture_key, without_comments};
+use lectern_markdown::{Format, MAX_DOCUMENT_BYTES, is_picture, path_key, without_comments};
 
-use super::{MATERIALS, STARTER};
+use super::STARTER;
 use crate::course::Course;
 
+/// The most files that one warning names.
+const MAX_NAMES: usize = 10;
+
 /// Returns true if students get the file at `path` with HTML comments that a preview of it wouldn't show.
-pub(super) fn hands_out_comments(path: &str, bytes: &[u8]) -> bool {
-    let is_material = path.starts_with(MATERIALS);
+pub(super) fn hands_out_comments(path: &str, bytes: &[u8], is_material: bool) -> bool {
     let is_starter = !is_material && path.split_inclusive('/').nth(2) == Some(STARTER);
     let text = || String::from_utf8_lossy(bytes);
     match Format::of(path) {
@@ -31,11 +33,13 @@ pub(super) fn warnings(course: &Course, mut commented: Vec<String>) -> Vec<Strin
     let questions = course.items.iter().filter(|item| item.content().is_ok_and(|it| has_comments(&it.prompt)));
     commented.extend(questions.map(|item| format!("question {}", item.key)));
     if !commented.is_empty() {
-        warnings.push(format!("students can read the <!-- comments --> in {}", commented.join(", ")));
+        let more = commented.split_off(commented.len().min(MAX_NAMES)).len();
+        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+        warnings.push(format!("students can read the <!-- comments --> in {}{more}", commented.join(", ")));
     }
     let mut pictures: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for material in course.materials.iter().filter(|it| is_picture(&it.file.name)) {
-        pictures.entry(picture_key(&material.file.name)).or_default().push(&material.slug);
+        pictures.entry(path_key(&material.file.name)).or_default().push(&material.slug);
     }
     for (name, keys) in pictures.iter().filter(|(_, keys)| keys.len() > 1) {
         warnings.push(format!(
@@ -54,7 +58,7 @@ mod tests {
     #[test]
     fn names_what_the_server_cannot_hide() {
         let course = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'UTC'\n\
-                      [[material]]\nfile = 'materials/b/tree.png'\nkey = 'solved'\n";
+                      [[material]]\nfile = 'materials/b/tree.png'\nkey = 'solved'\npath = 'a/tree.png'\n";
         let mut files: BTreeMap<String, Vec<u8>> = [
             ("course.toml", course),
             ("materials/a/tree.png", "a"),

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use lectern_markdown::{MaterialIndex, html_addresses, linked_path, local_path, without_comments};
 use pulldown_cmark::{Event, Parser, Tag};
 
-use super::{TASK, file_name, stem};
+use super::{SYLLABUS, TASK, file_name};
 use crate::course::Course;
-use crate::keys::slugify;
 
 /// A relative link in a Markdown file.
 pub(super) struct Link {
     /// The file and line of the link.
     pub place: String,
+    /// The path of the material that has the link. Empty for other texts.
+    pub page: String,
     pub target: String,
 }
 
@@ -20,30 +22,35 @@ pub(super) fn find(path: &str, first_line: usize, text: &str) -> Vec<Link> {
     let newlines: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
     let mut links = Vec::new();
     for (event, range) in Parser::new(text).into_offset_iter() {
-        if let Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) = event
-            && !dest_url.is_empty()
-            && !dest_url.contains([':', '@'])
-            && !dest_url.starts_with('#')
-        {
-            let line = first_line + newlines.partition_point(|newline| *newline < range.start);
-            links.push(Link { place: format!("{path}:{line}"), target: dest_url.to_string() });
-        }
+        let line = first_line + newlines.partition_point(|newline| *newline < range.start);
+        let targets: Vec<String> = match event {
+            Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
+                Vec::from_iter(local_path(&dest_url))
+            }
+            Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => {
+                html_addresses(&without_comments(&text[range])).into_iter().filter_map(local_path).collect()
+            }
+            _ => continue,
+        };
+        let link = |target| Link { place: format!("{path}:{line}"), page: String::new(), target };
+        links.extend(targets.into_iter().filter(|target| !target.contains('@')).map(link));
     }
     links
 }
 
-/// Returns a warning for each link that Lectern's clients can't follow. Clients resolve a link by looking up its last
-/// path component among the course's file names and slugs.
+/// Returns a warning for each link that Lectern's reader can't follow. A missing file is named once.
 pub(super) fn warnings(links: &[Link], course: &Course) -> Vec<String> {
+    let index = MaterialIndex::new(course.materials.iter().map(|it| (&*it.slug, &*it.file.name)));
     let starter_files = course.assignments.iter().flat_map(|it| &it.attachments);
-    let files = course.materials.iter().map(|it| &it.file).chain(starter_files);
-    let mut names: BTreeSet<&str> = files.map(|file| file_name(&file.name)).collect();
-    names.extend(course.materials.iter().map(|it| it.slug.as_str()));
-    names.extend(course.assignments.iter().map(|it| it.slug.as_str()));
-    names.extend([TASK, super::SYLLABUS]);
+    let starter_names: BTreeSet<&str> = starter_files.map(|file| file_name(&file.name)).collect();
+    let mut named = BTreeSet::new();
     let is_broken = |link: &&Link| {
-        let path = link.target.split(['#', '?']).next().unwrap_or_default().trim_end_matches('/').replace("%20", " ");
-        !names.contains(file_name(&path)) && !names.contains(slugify(stem(&path)).as_str())
+        let name = file_name(link.target.trim_end_matches('/'));
+        let is_found = [TASK, SYLLABUS].contains(&name)
+            || (link.page.is_empty() && starter_names.contains(name))
+            || course.assignments.iter().any(|it| it.slug == name)
+            || index.find(&link.page, &link.target).is_some();
+        !is_found && named.insert(linked_path(&link.page, &link.target))
     };
     let describe = |link: &Link| format!("{}: the link to {} leads to no material", link.place, link.target);
     links.iter().filter(is_broken).map(describe).collect()

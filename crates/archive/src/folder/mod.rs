@@ -10,12 +10,15 @@
 
 mod document;
 mod exposure;
+mod follow;
 mod legacy;
 mod links;
+mod naming;
 mod pages;
 mod read;
 mod save;
 mod schema;
+mod selection;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,6 +36,7 @@ pub(crate) use read::load_zone;
 pub use read::read;
 pub use save::save;
 pub use schema::{NO_VALUE, describe_value, setting_name};
+pub use selection::{Suggestion, suggest};
 pub use write::{update, write};
 
 /// The file that makes a directory a course folder.
@@ -114,6 +118,21 @@ pub struct Folder {
     layout: Layout,
 }
 
+impl Folder {
+    /// Returns true if `course.toml` chooses its materials with `content`.
+    pub fn has_content_setting(&self) -> bool {
+        !self.layout.selection.is_empty()
+    }
+
+    /// Returns true if a file at `path` would be read as part of the course.
+    pub fn holds(&self, path: &str) -> bool {
+        let is_solution =
+            path.starts_with(ASSIGNMENTS) && path.split('/').nth(2).is_some_and(|it| it.starts_with("solution"));
+        let is_own = is_course_path(path) && !path.starts_with(MATERIALS) && !is_solution && !is_junk(path);
+        is_own || self.layout.selection.has(path) || self.layout.materials.values().any(|it| it.path == path)
+    }
+}
+
 /// Where a file's content is found in the course folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Location {
@@ -142,14 +161,60 @@ pub struct People {
 struct Layout {
     /// All paths, in lower case, because some file systems ignore case.
     taken: BTreeSet<String>,
-    /// The file of each material, question and announcement, and the directory of each assignment.
+    /// The file of each question and announcement, and the directory of each assignment.
     paths: BTreeMap<PartId, String>,
     /// The text files and pages, by path.
     originals: BTreeMap<String, Original>,
     /// The slugs of the materials that have a `[[material]]` table in [`COURSE_FILE`], in the order of those tables.
     listed_materials: Vec<String>,
-    /// Maps each material's slug to the title that it gets without a `title` setting, such as its first heading.
-    default_titles: BTreeMap<String, String>,
+    /// The materials, by slug.
+    materials: BTreeMap<String, PlacedMaterial>,
+    selection: selection::Selection,
+    /// The directories that are modules, in order.
+    directories: Vec<ModuleDirectory>,
+    /// The key of each `[[module]]` table, and whether it lists materials.
+    module_tables: BTreeMap<String, bool>,
+    /// The key that a material or module has in the folder, if it has another on the server.
+    local_keys: BTreeMap<PartId, String>,
+}
+
+/// A material in the folder.
+#[derive(Clone, Debug)]
+struct PlacedMaterial {
+    path: String,
+    file: StoredFile,
+    /// The title that it gets without a `title` setting, such as its first heading.
+    default_title: String,
+    states_key: bool,
+    states_path: bool,
+}
+
+/// A directory that is a module, with the module's default key and name.
+#[derive(Clone, Debug)]
+struct ModuleDirectory {
+    path: String,
+    key: String,
+    name: String,
+}
+
+impl Layout {
+    /// Returns the keys of all modules in order, given those of the `[[module]]` tables. Directories come first, and
+    /// the modules with tables swap places to match the tables' order.
+    fn module_order<'a>(&'a self, tables: &[&'a str]) -> Vec<&'a str> {
+        let mut stated = tables.iter().copied();
+        let directories = self.directories.iter().map(|it| it.key.as_str());
+        let mut keys: Vec<&str> =
+            directories.filter_map(|key| if tables.contains(&key) { stated.next() } else { Some(key) }).collect();
+        keys.extend(stated);
+        keys
+    }
+
+    /// Returns the key of the module that a file is in if no list names it. The key is empty for no module, and `None`
+    /// for a new directory.
+    fn default_module(&self, path: &str) -> Option<&str> {
+        let Some(directory) = self.selection.module(path) else { return Some("") };
+        self.directories.iter().find(|it| it.path == directory).map(|it| it.key.as_str())
+    }
 }
 
 /// A file as its author wrote it.
@@ -204,8 +269,13 @@ pub fn is_junk(path: &str) -> bool {
 
 /// Returns the digest that the file at `path` has in the course. A page is stored without its front matter.
 pub fn content_digest(path: &str, bytes: &[u8]) -> String {
-    let text = if path.starts_with(MATERIALS) { pages::text(path, bytes) } else { "" };
+    let text = if path.starts_with(ASSIGNMENTS) { "" } else { pages::text(path, bytes) };
     StoredFile::of("", &bytes[pages::front_matter(text).map_or(0, |front| front.len)..]).digest
+}
+
+/// Returns the path that the material in this file has in the course.
+fn material_path(path: &str) -> &str {
+    path.strip_prefix(MATERIALS).unwrap_or(path)
 }
 
 fn file_name(path: &str) -> &str {
@@ -223,5 +293,7 @@ fn extension(path: &str) -> String {
     file_name(path).rsplit_once('.').map(|(_, extension)| extension.to_lowercase()).unwrap_or_default()
 }
 
+#[cfg(test)]
+mod repository_tests;
 #[cfg(test)]
 mod tests;

@@ -2,6 +2,7 @@
 
 mod assignments;
 mod content;
+mod materials;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,8 +24,9 @@ use crate::{Problem, Result, normalize};
 /// The maximum size of all TOML files, tasks and announcements together.
 const MAX_TEXT_BYTES: usize = 64 * 1024 * 1024;
 /// The top-level settings in `course.toml` that are read separately from general settings such as the title.
-const COURSE_LISTS: [&str; 12] = [
+const COURSE_LISTS: [&str; 13] = [
     "format",
+    "content",
     "sections",
     "assignments",
     "materials",
@@ -60,6 +62,7 @@ pub fn read(source: &mut dyn Source, today: &Today) -> std::result::Result<Folde
         let problems: Vec<Problem> = check::course(&folder.course).into_iter().map(Problem::from).collect();
         return if problems.is_empty() { Ok(folder) } else { Err(problems) };
     }
+    reader.folder.layout.taken = reader.paths.iter().map(|path| path.to_lowercase()).collect();
     reader.about(&root).map_err(|problem| vec![problem])?;
     reader.attempt(|reader| reader.rules(&root));
     reader.attempt(|reader| reader.materials(&root));
@@ -146,9 +149,9 @@ impl Reader<'_> {
     }
 
     /// Reads a material, a starter file or a test.
-    fn content(&mut self, path: &str) -> Result<Vec<u8>> {
+    fn content(&mut self, path: &str, is_material: bool) -> Result<Vec<u8>> {
         let bytes = read_file(&mut *self.source, path)?;
-        if exposure::hands_out_comments(path, &bytes) {
+        if exposure::hands_out_comments(path, &bytes, is_material) {
             self.commented.push(path.into());
         }
         Ok(bytes)
@@ -333,7 +336,6 @@ impl Reader<'_> {
         }
         self.folder.warnings.extend(links::warnings(&self.links, &course));
         self.folder.warnings.extend(exposure::warnings(&course, self.commented));
-        self.folder.layout.taken = self.paths.iter().map(|path| path.to_lowercase()).collect();
         Ok(Folder { course, ..self.folder })
     }
 }

@@ -7,11 +7,11 @@ use crate::normalize;
 use crate::parts::Parts;
 use crate::testing::{content, course, file};
 
-type Memory = BTreeMap<String, Vec<u8>>;
+pub(super) type Memory = BTreeMap<String, Vec<u8>>;
 
-const HEADER: &str = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'Europe/Berlin'\n";
+pub(super) const HEADER: &str = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'Europe/Berlin'\n";
 
-fn memory(files: &[(&str, &str)]) -> Memory {
+pub(super) fn memory(files: &[(&str, &str)]) -> Memory {
     let header = [(COURSE_FILE, HEADER)];
     header.iter().chain(files).map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec())).collect()
 }
@@ -33,18 +33,18 @@ fn written(course: &Course) -> Memory {
 }
 
 #[track_caller]
-fn open(memory: &Memory) -> Folder {
+pub(super) fn open(memory: &Memory) -> Folder {
     read(&mut memory.clone(), &Today::default()).unwrap()
 }
 
-fn problems(files: &[(&str, &str)]) -> Vec<String> {
+pub(super) fn problems(files: &[(&str, &str)]) -> Vec<String> {
     read(&mut memory(files), &Today::default()).unwrap_err().iter().map(ToString::to_string).collect()
 }
 
 /// Simulates pulling a change from the server: applies `edit` to the folder's course, updates the files, and checks
 /// that reading them back gives the edited course.
 #[track_caller]
-fn pull(memory: &mut Memory, edit: impl FnOnce(&mut Course)) {
+pub(super) fn pull(memory: &mut Memory, edit: impl FnOnce(&mut Course)) {
     let folder = open(memory);
     let mut course = folder.course.clone();
     edit(&mut course);
@@ -55,7 +55,7 @@ fn pull(memory: &mut Memory, edit: impl FnOnce(&mut Course)) {
     assert_eq!(open(memory).course.materials, course.materials);
 }
 
-fn text(memory: &Memory, path: &str) -> String {
+pub(super) fn text(memory: &Memory, path: &str) -> String {
     String::from_utf8(memory[path].clone()).unwrap()
 }
 
@@ -113,7 +113,8 @@ fn errors_include_file_and_line_number() {
 
 #[test]
 fn errors_in_several_files_are_all_reported() {
-    let found = problems(&[("announcements/a.md", "Hello"), ("materials/a.md", ""), ("materials/old/a.pdf", "")]);
+    let page = "+++\nkey = 'a'\n+++\n";
+    let found = problems(&[("announcements/a.md", "Hello"), ("materials/a.md", page), ("materials/b.md", page)]);
     assert!(found.len() == 2 && found[0].contains("material a occurs twice"), "{found:?}");
 }
 
@@ -220,7 +221,7 @@ proptest! {
     #[test]
     fn random_courses_round_trip(
         extras in prop::collection::vec(
-            ("([a-c #'\"\\\\ü\n]|\\+\\+\\+|---){0,12}", "(a|A|index|\\.a|ü b)\\.(md|pdf)", 1_000_000_000_000_i64..2_000_000_000_000),
+            ("([a-c #'\"\\\\ü\n]|\\+\\+\\+|---){0,12}", "(w1/|w2/|materials/)?(a|A|index|\\.a|ü b)\\.(md|pdf)", 1_000_000_000_000_i64..2_000_000_000_000),
             0..5,
         )
     ) {

@@ -1,5 +1,7 @@
 //! Writes a course as a new folder, or updates the folder that it was read from.
 
+mod materials;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::tz::TimeZone;
@@ -7,10 +9,10 @@ use serde_json::Value;
 
 use super::read::{assignment_rank, load_zone};
 use super::{
-    ANNOUNCEMENTS, ASSIGNMENTS, COURSE_FILE, Content, FORMAT, Files, Folder, Layout, MATERIALS, Original, PUBLIC_TESTS,
-    QUESTIONS, QUIZ, RUBRIC, STARTER, SYLLABUS, TASK, TESTS, document, file_name, is_course_path, is_junk, pages,
-    schema, stem,
+    ANNOUNCEMENTS, ASSIGNMENTS, COURSE_FILE, Content, FORMAT, Files, Folder, Layout, Original, PUBLIC_TESTS, QUESTIONS,
+    QUIZ, RUBRIC, STARTER, SYLLABUS, TASK, TESTS, document, file_name, is_course_path, pages, schema, stem,
 };
+use crate::check::is_safe_path;
 use crate::course::Course;
 use crate::keys::slugify;
 use crate::kinds::StoredFile;
@@ -57,7 +59,7 @@ fn changes(layout: &Layout, old: &Entries, new: &Parts) -> Result<Files> {
         if before == Some(entry) {
             continue;
         }
-        if !is_course_path(path) {
+        if !(is_course_path(path) || (is_safe_path(path) && layout.selection.has(path))) {
             return Err(Problem::new(path.escape_debug().to_string(), "no file can have this name"));
         }
         let original = layout.originals.get(path).unwrap_or(&no_original);
@@ -94,8 +96,15 @@ fn with_newline(text: &str) -> String {
 fn render(layout: &Layout, parts: &Parts) -> Result<Entries> {
     let zone_name = parts.of_kind(Kind::Course).next().map_or("UTC", |course| course.text("time_zone"));
     let zone = load_zone(zone_name).map_err(|message| Problem::new("course", message))?;
-    let mut renderer =
-        Renderer { layout, parts, by_id: parts.by_id(), zone, taken: layout.taken.clone(), entries: Entries::new() };
+    let mut renderer = Renderer {
+        layout,
+        parts,
+        by_id: parts.by_id(),
+        zone,
+        taken: layout.taken.clone(),
+        entries: Entries::new(),
+        material_paths: BTreeMap::new(),
+    };
     let listed_materials = renderer.materials();
     renderer.course_file(listed_materials);
     renderer.questions();
@@ -116,6 +125,8 @@ struct Renderer<'a> {
     /// The paths that new files must avoid, in lower case.
     taken: BTreeSet<String>,
     entries: Entries,
+    /// The file of each material, by key.
+    material_paths: BTreeMap<&'a str, String>,
 }
 
 impl<'a> Renderer<'a> {
@@ -177,72 +188,21 @@ impl<'a> Renderer<'a> {
         if self.is_stated(COURSE_FILE, "assignments") || (is_new && !is_by_due_date) {
             root.insert("assignments".into(), parts.keys(Kind::Assignment).into());
         }
-        if self.is_stated(COURSE_FILE, "materials") || !parts.materials_in("").is_sorted() {
-            root.insert("materials".into(), parts.materials_in("").into());
+        if self.is_stated(COURSE_FILE, "materials") || !self.is_implied("") {
+            root.insert("materials".into(), self.material_list(""));
         }
         root.insert("comments".into(), parts.of_kind(Kind::Comment).map(|part| part.text("text")).collect());
         for part in parts.of_kind(Kind::Policy) {
             root.insert("policy".into(), Value::Object(self.settings(part, &part.id.key, false)));
         }
-        for kind in [Kind::Allowance, Kind::TeamSet, Kind::Group, Kind::Module] {
-            let mut tables = Vec::new();
-            for part in parts.of_kind(kind) {
-                let mut settings = self.settings(part, "", false);
-                if kind == Kind::Module {
-                    settings.insert("materials".into(), parts.materials_in(&part.id.key).into());
-                }
-                tables.push(Value::Object(settings));
-            }
-            root.insert(kind.name().into(), Value::Array(tables));
+        for kind in [Kind::Allowance, Kind::TeamSet, Kind::Group] {
+            let tables = parts.of_kind(kind).map(|part| Value::Object(self.settings(part, "", false)));
+            root.insert(kind.name().into(), tables.collect());
         }
+        root.insert("module".into(), self.module_tables());
         root.insert("material".into(), Value::Array(listed_materials));
         root.retain(|_, value| !is_empty(value));
         self.entries.insert(COURSE_FILE.into(), Entry::Toml(root));
-    }
-
-    /// Adds the materials' files to `self.entries`. Returns the `[[material]]` tables to write to `course.toml`.
-    fn materials(&mut self) -> Vec<Value> {
-        let (layout, parts) = (self.layout, self.parts);
-        let mut listed = Vec::new();
-        for part in parts.of_kind(Kind::Material) {
-            let (key, file) = (&part.id.key, stored_file(part.get("file")));
-            let old_path = layout.paths.get(&part.id);
-            let is_unmoved = old_path.is_some_and(|path| file_name(path) == file.name);
-            let path = if let Some(path) = old_path.filter(|_| is_unmoved) {
-                path.clone()
-            } else {
-                let directory = old_path.map_or(MATERIALS, |path| &path[..path.len() - file_name(path).len()]);
-                // If the file's name looks like junk, such as an editor's backup, the reader would skip the file. Use
-                // the key as its name instead.
-                let name = if is_junk(&file.name) { key.clone() } else { file.name.clone() };
-                self.free_path(|number| match number {
-                    1 => format!("{directory}{name}"),
-                    2 => format!("{directory}{key}/{name}"),
-                    _ => format!("{directory}{key}-{number}/{name}"),
-                })
-            };
-            let position = layout.listed_materials.iter().position(|other| other == key);
-            let has_yaml = layout.originals.get(&path).is_some_and(|original| !original.yaml.is_empty());
-            let (implied_key, is_hidden) = (pages::default_key(&path), path.contains("/."));
-            if pages::is_page(&path) && !has_yaml && !is_hidden && (position.is_none() || !is_unmoved) {
-                let settings = self.settings(part, &implied_key, false);
-                self.entries.insert(path, Entry::Page(settings, file));
-                continue;
-            }
-            let default_title =
-                layout.default_titles.get(key).filter(|_| is_unmoved).map_or(stem(&path), String::as_str);
-            let is_default =
-                *key == implied_key && part.text("title") == default_title && part.get("release_at").is_null();
-            if position.is_some() || !is_default || is_hidden {
-                let mut settings = Fields::new();
-                settings.insert("file".into(), path.clone().into());
-                settings.extend(self.settings(part, "", false));
-                listed.push((position.unwrap_or(usize::MAX), Value::Object(settings)));
-            }
-            self.entries.insert(path, Entry::Stored(file));
-        }
-        listed.sort_by_key(|(position, _)| *position);
-        listed.into_iter().map(|(_, settings)| settings).collect()
     }
 
     fn questions(&mut self) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lectern_archive::merge::{Detail, Difference, Side};
-use lectern_archive::{Base, Kind, Parts};
+use lectern_archive::{Base, Kind, Parts, Rename};
 use lectern_cli::{Error, Result, Session, input, output, text};
 use lectern_client::Code;
 use lectern_proto::v1::rule_change::Request;
@@ -42,19 +42,20 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
 
 /// Runs `course plan`, which shows what `course apply` would change.
 pub async fn plan(args: &PlanCourseArgs, session: &Session) -> Result<()> {
-    let directory = Directory::open_for(&args.folder.dir, args.folder.course.as_deref(), session).await?;
+    let mut directory = Directory::open_for(&args.folder.dir, args.folder.course.as_deref(), session).await?;
     directory.warn(session);
-    let review = Box::pin(Review::new(args, &directory, &mut directory.files()?, session)).await?;
+    let mut files = directory.files()?;
+    let review = Box::pin(Review::new(args, &mut directory, &mut files, session)).await?;
     session.show(review.to_json(args, false), || review.describe(args))
 }
 
 /// Runs `course apply`. Shows the planned changes, asks for confirmation, and makes them on the server.
 pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     let folder = &args.plan.folder;
-    let directory = Directory::open_for(&folder.dir, folder.course.as_deref(), session).await?;
+    let mut directory = Directory::open_for(&folder.dir, folder.course.as_deref(), session).await?;
     directory.warn(session);
     let mut files = directory.files()?;
-    let mut review = Box::pin(Review::new(&args.plan, &directory, &mut files, session)).await?;
+    let mut review = Box::pin(Review::new(&args.plan, &mut directory, &mut files, session)).await?;
     let (shown, slug) = (review.describe(&args.plan), review.wanted.course.about.slug.clone());
     let (mut value, has_changes) = (review.to_json(&args.plan, true), review.has_changes());
     if !session.is_json() && (has_changes || review.has_conflicts(folder)) {
@@ -65,6 +66,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
         return Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message));
     }
+    require_no_renames(&review.renames(&review.sorted(folder)), args)?;
     // Without `--lower`, the server normally keeps a posted grade at its old value instead of lowering it. It can't do
     // so if the assignment's points change, so refuse such a plan here.
     if let Some(impact) = review.impact.as_ref().filter(|impact| impact.posted_down > 0 && !args.plan.lower) {
@@ -83,13 +85,20 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     let is_new = review.is_new;
     if is_new {
         session.call(create::request(&review.wanted.course, "")).await?;
-        review = Box::pin(Review::new(&args.plan, &directory, &mut files, session)).await?;
+        review = Box::pin(Review::new(&args.plan, &mut directory, &mut files, session)).await?;
         require_no_conflicts(&review.sorted(folder).conflicts)?;
     }
-    if let Some(state) = review.checkout.as_ref().and_then(Checkout::state)
+    let pulled = Pulled::new(&folder.dir, &review.comparison.live.course_id, session);
+    let base = &mut review.comparison.base;
+    if let Some(checkout) = &review.checkout
+        && let Some(state) = checkout.state()
         && (review.outdated.is_none() || args.force)
     {
-        review.comparison.base.set_commit(&state);
+        base.set_commit(&state, &checkout.blobs(checkout.uncommitted.iter()));
+        pulled.set_applied(&base.revision().unwrap_or_default())?;
+    }
+    if directory.follows_git {
+        base.set_follows_git();
     }
     super::with_terminal_listener(session, async |listener| {
         Box::pin(review.comparison.run(&review.wanted, &review.plan, &mut files, listener, session)).await
@@ -98,13 +107,26 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     if !review.wanted.pulled.is_empty() && review.sorted(folder).kept.is_empty() {
         // The merge base on the server now includes the values that `course pull` wrote into the folder, so the local
         // record of them is no longer needed.
-        Pulled::new(&folder.dir, &review.comparison.live.course_id, session).write(BTreeSet::new())?;
+        pulled.write(BTreeSet::new())?;
     }
     session.show(value, || match (is_new, has_changes) {
         (true, _) => format!("Created {slug}. To show it to students: course publish {slug}"),
         (false, true) => format!("Applied to {slug}."),
         (false, false) => shown,
     })
+}
+
+/// Fails if the plan would create a second copy of a part whose key has changed.
+fn require_no_renames(renames: &[Rename], args: &ApplyCourseArgs) -> Result<()> {
+    // A group holds nothing that the folder doesn't, so replacing it is a rename.
+    let is_replaced = |it: &Rename| it.new.kind == Kind::Group && args.plan.folder.delete;
+    let is_new = |it: &Rename| args.new.iter().any(|key| key == ALL || it.new.is_named(key));
+    let Some(rename) = renames.iter().find(|it| it.was_in_folder && !is_replaced(it) && !is_new(it)) else {
+        return Ok(());
+    };
+    let hint = report::rename_hint(rename);
+    let message = format!("nothing was changed, because {hint} Otherwise add --new \"{}\"", rename.new.key);
+    Err(Error::refused(Code::FailedPrecondition, "LIKELY_RENAME", message))
 }
 
 /// Checks a plan that has too many changes for the server to preview. Fails if the plan does either of the following:
@@ -201,8 +223,13 @@ struct Review {
 }
 
 impl Review {
-    async fn new(args: &PlanCourseArgs, directory: &Directory, files: &mut Files, session: &Session) -> Result<Self> {
-        let mut wanted = directory.wanted(args.folder.course.as_deref());
+    async fn new(
+        args: &PlanCourseArgs,
+        directory: &mut Directory,
+        files: &mut Files,
+        session: &Session,
+    ) -> Result<Self> {
+        let wanted = directory.wanted(args.folder.course.as_deref());
         let slug = wanted.course.about.slug.clone();
         let is_new = live::find(&slug, session).await?.is_none();
         create::check_rights(&wanted.course, "", !is_new, session).await?;
@@ -211,7 +238,9 @@ impl Review {
         } else {
             Box::pin(Live::read(&slug, &wanted.course, true, session)).await?
         };
-        wanted.pulled = Pulled::new(&args.folder.dir, &live.course_id, session).read()?;
+        directory.follow(&live);
+        let pulled = Pulled::new(&args.folder.dir, &live.course_id, session);
+        let wanted = Wanted { pulled: pulled.read()?, ..directory.wanted(Some(&slug)) };
         let base = live.base.clone().unwrap_or_default();
         let comparison = Comparison::new(&wanted, live, base)?;
         check_overwrite(&comparison, &args.folder)?;
@@ -234,9 +263,16 @@ impl Review {
                 lowered = rule_change::preview(&writes, true, session).await?;
             }
         }
-        let checkout = Checkout::open(&args.folder.dir);
-        let applied = comparison.base.commit().filter(|commit| !wanted.pulled.contains(*commit));
-        let outdated = applied.zip(checkout.as_ref()).and_then(|(applied, checkout)| checkout.lacks(applied));
+        let checkout = Checkout::open(&args.folder.dir, &directory.folder);
+        let base = &comparison.base;
+        let revision = base.revision().unwrap_or_default();
+        let is_own = pulled.has_applied(&revision)?;
+        let applied = base.commit().filter(|_| !wanted.pulled.contains(&revision));
+        let outdated = applied.zip(checkout.as_ref()).and_then(|(applied, checkout)| {
+            checkout
+                .lacks(applied)
+                .or_else(|| checkout.lacks_uncommitted(applied, &base.uncommitted()).filter(|_| !is_own))
+        });
         Ok(Self { wanted, comparison, plan, is_new, is_too_long, checkout, outdated, impact, lowered })
     }
 
@@ -288,9 +324,14 @@ impl Review {
         sections.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
     }
 
-    fn hints(&self, sorted: &Sorted<'_>) -> Vec<String> {
+    fn renames(&self, sorted: &Sorted<'_>) -> Vec<Rename> {
         let Comparison { parts, live, base, differences } = &self.comparison;
-        let mut hints = report::renames(differences, parts, &live.parts);
+        lectern_archive::renames(&sorted.changes, differences, parts, &live.parts, base)
+    }
+
+    fn hints(&self, sorted: &Sorted<'_>) -> Vec<String> {
+        let Comparison { live, base, .. } = &self.comparison;
+        let mut hints: Vec<String> = self.renames(sorted).iter().map(report::rename_hint).collect();
         if sorted.changes.iter().any(|it| it.part.kind == Kind::Announcement && it.detail == Detail::OnlyInFolder) {
             hints.push("New announcements are posted at once.".into());
         }

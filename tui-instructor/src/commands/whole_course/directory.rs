@@ -5,17 +5,18 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use lectern_archive::Problem;
-use lectern_archive::folder::{self, COURSE_FILE, Folder, Source, Today, is_course_path, is_junk};
+use lectern_archive::folder::{self, COURSE_FILE, Folder, Source, Today};
 use lectern_cli::line_ends::{converted_files, to_lf};
 use lectern_cli::{Error, Result, Session, output, text, zone};
-use lectern_client::{private_file, read_regular, walk_directory};
+use lectern_client::{private_file, read_regular};
 use lectern_platform::System;
-use lectern_platform::fs::{canonicalize, is_executable};
+use lectern_platform::fs::is_executable;
 use lectern_proto::MAX_FILE_BYTES;
 
 use super::engine::Wanted;
 use super::files::{Files, Place};
 use super::line_ends::Stored;
+use super::listing::Listing;
 use super::live::{self, Live};
 
 /// The maximum number of problems to list in the error for an invalid folder.
@@ -25,6 +26,10 @@ const MAX_PROBLEMS: usize = 50;
 pub struct Directory {
     pub folder: Folder,
     paths: Paths,
+    /// True if what is read depends on what the server has.
+    needs_server: bool,
+    /// False if the course keeps a choice of files that git disagrees with.
+    pub follows_git: bool,
 }
 
 /// The files of a directory, without those that git ignores.
@@ -39,8 +44,8 @@ struct Paths {
     kept_crlf: BTreeSet<String>,
     /// The scripts read so far that have CRLF line endings, which Linux can't run.
     crlf_scripts: BTreeSet<String>,
-    /// The files that git records as executable. Only used on Windows, where files have no executable bit.
-    executables: BTreeSet<String>,
+    /// The files that git records as executable. Only set if the file system's executable bits mean nothing.
+    executables: Option<BTreeSet<String>>,
 }
 
 impl Paths {
@@ -73,7 +78,7 @@ impl Source for Paths {
     }
 
     fn is_executable(&self, path: &str) -> bool {
-        self.executables.contains(path) || is_executable(&self.get(path))
+        self.executables.as_ref().map_or_else(|| is_executable(&self.get(path)), |all| all.contains(path))
     }
 }
 
@@ -88,27 +93,48 @@ impl Directory {
         let directory = Self::open(dir)?;
         let course = &directory.folder.course;
         let slug = slug.unwrap_or(&course.about.slug);
-        if directory.paths.converted.is_empty() || live::find(slug, session).await?.is_none() {
+        if !directory.needs_server || live::find(slug, session).await?.is_none() {
             return Ok(directory);
         }
-        Self::open_with(dir, Stored::of(&Box::pin(Live::read(slug, course, false, session)).await?))
+        directory.reread(dir, &Box::pin(Live::read(slug, course, true, session)).await?)
+    }
+
+    /// Reads the folder again, for comparing it with `live`.
+    pub fn reread(&self, dir: &Path, live: &Live) -> Result<Self> {
+        let mut stored = Stored::of(live);
+        stored.overrules_git &= !self.folder.has_content_setting();
+        Self::open_with(dir, stored)
+    }
+
+    /// Gives the folder's materials and modules the keys that they have on the server.
+    pub fn follow(&mut self, live: &Live) {
+        self.folder.follow(&live.course, &live.base.clone().unwrap_or_default());
     }
 
     /// Reads a folder, and keeps the line ends of the files in `stored`.
-    pub fn open_with(dir: &Path, stored: Stored) -> Result<Self> {
+    fn open_with(dir: &Path, stored: Stored) -> Result<Self> {
         if !dir.join(COURSE_FILE).exists() {
             let dir = dir.display();
             return Err(Error::local_file(format!("{dir} has no {COURSE_FILE}. To start a folder: course init {dir}")));
         }
-        let (walk, root) = (walk_directory(dir)?, canonicalize(dir).map_err(|error| Error::io(dir, error))?);
-        let by_name = walk.files.into_iter().map(|file| (file.name, file.path)).collect();
-        let executables = if System::CURRENT.is_unix() { BTreeSet::new() } else { super::git::executables(dir) };
+        let mut listing = Listing::read(dir)?;
+        let mut executables = super::git::executables(dir);
+        let has_other_modes = executables.is_some() && System::CURRENT.is_unix();
+        let mut overruled = Vec::new();
+        let keeps_modes = stored.overrules_git && has_other_modes;
+        executables.take_if(|_| keeps_modes);
+        for (name, path) in listing.disputed.iter().filter(|_| stored.overrules_git) {
+            let is_stored = read_regular(path, MAX_FILE_BYTES).is_ok_and(|bytes| stored.has(name, &bytes));
+            let was_listed = listing.files.remove(name).is_some();
+            listing.files.extend(is_stored.then(|| (name.clone(), path.clone())));
+            overruled.extend((is_stored != was_listed).then_some(name));
+        }
         let mut paths = Paths {
-            converted: converted_files(&root),
+            converted: converted_files(&listing.root),
             stored,
             kept_crlf: BTreeSet::new(),
-            root,
-            by_name,
+            root: listing.root.clone(),
+            by_name: listing.files.clone(),
             crlf_scripts: BTreeSet::new(),
             executables,
         };
@@ -123,28 +149,13 @@ impl Directory {
                  them, apply a clone made with `git clone -c core.autocrlf=false`"
             ));
         }
-        if folder.is_legacy {
-            return Ok(Self { folder, paths });
+        if !folder.is_legacy {
+            check_left_out(&listing, &mut folder)?;
         }
-        let matters = |name: &str| {
-            let name = name.trim_end_matches('/');
-            let is_solution =
-                name.starts_with("assignments/") && name.split('/').nth(2).is_some_and(|it| it.starts_with("solution"));
-            !is_junk(name) && !is_solution && (is_course_path(name) || is_course_path(&format!("{name}/x")))
-        };
-        for skipped in &walk.skipped {
-            let name = skipped.path.strip_prefix(&paths.root).unwrap_or(&skipped.path).to_string_lossy();
-            let name = name.replace(std::path::MAIN_SEPARATOR, "/");
-            if matters(&name) {
-                return Err(Error::local_file(format!("{name} is {}; replace it with a copy", skipped.reason)));
-            }
-        }
-        for name in walk.ignored.iter().map(|ignored| &ignored.name).filter(|name| matters(name)) {
-            folder
-                .warnings
-                .push(format!("{name} is left out, because git ignores it. To include it, add !{name} to .ignore"));
-        }
-        Ok(Self { folder, paths })
+        let needs_server =
+            has_other_modes || !paths.converted.is_empty() || listing.disputed.keys().any(|name| folder.holds(name));
+        let follows_git = !keeps_modes && !overruled.iter().any(|name| folder.holds(name));
+        Ok(Self { folder, paths, needs_server, follows_git })
     }
 
     /// Prints the folder's warnings, unless the output is JSON.
@@ -181,6 +192,38 @@ impl Directory {
     }
 }
 
+/// Warns about the files that the course would have if they weren't ignored. Fails if it needs a file that can't be read.
+fn check_left_out(listing: &Listing, folder: &mut Folder) -> Result<()> {
+    let matters = |name: &str| {
+        let name = name.trim_end_matches('/');
+        folder.holds(name) || folder.holds(&format!("{name}/x"))
+    };
+    if let Some(name) = listing.missing.first() {
+        return Err(Error::local_file(format!(
+            "{name} is missing, perhaps because git ignores it. Commit it with `git add --force` where it was pulled, \
+             or remove its line from .ignore"
+        )));
+    }
+    let mut warnings = Vec::new();
+    for skipped in &listing.skipped {
+        let name = skipped.path.strip_prefix(&listing.root).unwrap_or(&skipped.path).to_string_lossy();
+        let name = name.replace(std::path::MAIN_SEPARATOR, "/");
+        if matters(&name) && folder::is_course_path(&format!("{name}/x")) || name == "syllabus.md" {
+            return Err(Error::local_file(format!("{name} is {}; replace it with a copy", skipped.reason)));
+        }
+        warnings.extend(matters(&name).then(|| format!("{name} is left out, because it is {}", skipped.reason)));
+    }
+    let is_included = |name: &String| {
+        let next = listing.files.range(name.clone()..).next();
+        next.is_some_and(|(file, _)| file == name || (name.ends_with('/') && file.starts_with(name)))
+    };
+    for name in listing.ignored.iter().filter(|name| matters(name) && !is_included(name)) {
+        warnings.push(format!("{name} is left out, because git ignores it. To include it, add !{name} to .ignore"));
+    }
+    folder.warnings.extend(warnings);
+    Ok(())
+}
+
 /// Returns true if a script's `#!` line ends in CRLF. Git for Windows checks out text like that by default.
 fn is_crlf_script(bytes: &[u8]) -> bool {
     bytes.starts_with(b"#!") && bytes.split(|byte| *byte == b'\n').next().is_some_and(|line| line.ends_with(b"\r"))
@@ -203,6 +246,15 @@ impl Pulled {
         let dir = dir.canonicalize().unwrap_or_else(|_| dir.into());
         let name = blake3::hash(format!("{course_id}\n{}", dir.display()).as_bytes()).to_hex();
         Self(session.profiles().dirs().state.join("pulled").join(&name[..32]))
+    }
+
+    /// Returns true if this checkout applied `revision`, which comes from the merge base.
+    pub fn has_applied(&self, revision: &str) -> Result<bool> {
+        Ok(private_file::read(&self.0.with_extension("applied"))?.as_deref() == Some(revision))
+    }
+
+    pub fn set_applied(&self, revision: &str) -> Result<()> {
+        private_file::replace(&self.0.with_extension("applied"), revision)
     }
 
     pub fn read(&self) -> Result<BTreeSet<String>> {

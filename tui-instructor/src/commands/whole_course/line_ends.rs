@@ -30,6 +30,8 @@ pub struct Stored {
     digests: BTreeSet<String>,
     /// The settings that contain CRLF, such as a question of several lines.
     crlf_texts: Vec<String>,
+    /// True if the files were chosen without asking git. That choice stands, so that an unchanged folder changes nothing.
+    pub overrules_git: bool,
 }
 
 impl Stored {
@@ -44,7 +46,13 @@ impl Stored {
                 _ => {}
             }
         }
-        Self { digests: live.places.keys().cloned().collect(), crlf_texts }
+        let overrules_git = live.base.as_ref().is_some_and(|base| !base.follows_git());
+        Self { digests: live.places.keys().cloned().collect(), crlf_texts, overrules_git }
+    }
+
+    /// Returns true if the server has this content, with either kind of line ends.
+    pub fn has(&self, path: &str, bytes: &[u8]) -> bool {
+        [bytes, &to_lf(bytes)].iter().any(|bytes| self.digests.contains(&content_digest(path, bytes)))
     }
 
     /// Returns true if the server has the file at `path` with the CRLF line ends of `bytes`, and not with LF.

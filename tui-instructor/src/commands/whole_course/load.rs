@@ -11,12 +11,21 @@ use super::create::{self, CreateOptions, IfExisting};
 use super::directory::Directory;
 use super::engine;
 use super::journal::{ExistingCourse, Journal};
+use super::live::{self, Live};
 use crate::commands::registrar;
 
 /// Creates the course that the folder describes. Existing parts are left unchanged. So is an existing course's state,
 /// such as whether it is published.
 pub async fn run(dir: &Path, session: &Session) -> Result<()> {
-    let directory = Directory::open_for(dir, None, session).await?;
+    let mut directory = Directory::open_for(dir, None, session).await?;
+    let course = &directory.folder.course;
+    // Only staff can read a course. Other users are refused below, with a better message.
+    if live::find(&course.about.slug, session).await?.is_some() {
+        match Box::pin(Live::read(&course.about.slug, course, true, session)).await {
+            Err(error) if error.is_permanent_refusal() => {}
+            live => directory.follow(&live?),
+        }
+    }
     directory.warn(session);
     let (wanted, people, mut files) = (directory.wanted(None), &directory.folder.people, directory.files()?);
     let slug = wanted.course.about.slug.clone();

@@ -24,6 +24,7 @@ mod import;
 mod init;
 mod journal;
 mod line_ends;
+mod listing;
 mod live;
 mod load;
 mod pull;

@@ -17,7 +17,8 @@ use super::engine::Comparison;
 use super::files::Files;
 use super::git::Checkout;
 use super::invalid;
-use super::line_ends::{Stored, write_git_attributes};
+use super::line_ends::write_git_attributes;
+use super::listing;
 use super::live::{Live, save_base};
 use super::report::{self, Direction, Reporter};
 use crate::cli::{FolderArgs, PullCourseArgs};
@@ -48,8 +49,11 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
     base.forget_replaced(&live.ids);
     // The new folder comes from the server, so it has the content of the git commit that was last applied to the
     // course. Record that commit as pulled, so that `course apply` doesn't reject the folder as outdated.
-    let seen = base.commit().map(str::to_owned).into_iter().collect();
+    let seen = base.revision().into_iter().collect();
     record(dir, &live.parts, &Parts::default(), &live, base, seen, session).await?;
+    if let Err(error) = Directory::open(dir).and_then(|directory| verify(directory, &live.parts, &live)) {
+        output::note(&format!("warning: {error}"));
+    }
     warn_about_secrets(&live.course, "folder", session);
     let (slug, contents) = (&live.course.about.slug, report::contents(&live.parts));
     let value = json!({"course": slug, "holds": contents, "files": changes.keys().collect::<Vec<_>>()});
@@ -86,9 +90,9 @@ fn sort<'a>(differences: &'a [Difference], args: &FolderArgs) -> Sorted<'a> {
 
 async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let dir = &args.folder.dir;
-    let directory = Directory::open_for(dir, args.folder.course.as_deref(), session).await?;
-    let mut wanted = directory.wanted(args.folder.course.as_deref());
-    let (slug, old_slug) = (wanted.course.about.slug.clone(), &directory.folder.course.about.slug);
+    let mut directory = Directory::open_for(dir, args.folder.course.as_deref(), session).await?;
+    let wanted = directory.wanted(args.folder.course.as_deref());
+    let (slug, old_slug) = (wanted.course.about.slug.clone(), directory.folder.course.about.slug.clone());
     if directory.folder.is_legacy {
         return Err(Error::usage(format!(
             "{} has the first format, which can't hold every change. Pull into a new folder: course pull NEW --course {slug}",
@@ -96,6 +100,8 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
         )));
     }
     let live = Box::pin(Live::read(&slug, &wanted.course, true, session)).await?;
+    directory.follow(&live);
+    let mut wanted = directory.wanted(Some(&slug));
     wanted.pulled = Pulled::new(dir, &live.course_id, session).read()?;
     let base = live.base.clone().unwrap_or_default();
     let comparison = Comparison::new(&wanted, live, base)?;
@@ -111,7 +117,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
 
     let (_, target) = comparison.merge(&[sorted.kept.as_slice(), sorted.undeleted.as_slice()].concat())?;
     let mut old = comparison.parts.clone();
-    if let Some(course) = old.0.iter_mut().find(|part| part.id.kind == Kind::Course && slug != *old_slug) {
+    if let Some(course) = old.0.iter_mut().find(|part| part.id.kind == Kind::Course && slug != old_slug) {
         course.set("slug", old_slug.as_str().into());
         // The course code defaults to the slug, which is changing. Clear the old code, so that the code is written to
         // the folder explicitly.
@@ -127,7 +133,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let is_deleted = |id: &PartId| sorted.undeleted.iter().any(|it| it.part == *id && it.side == Side::Server);
     let deleted = Parts(comparison.parts.0.iter().filter(|part| is_deleted(&part.id)).cloned().collect());
     record(dir, &target, &deleted, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
-    verify(dir, &target, &comparison.live)?;
+    verify(directory.reread(dir, &comparison.live)?, &target, &comparison.live)?;
 
     let value = json!({
         "course": slug, "files": changes.keys().collect::<Vec<_>>(),
@@ -145,7 +151,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
 
 /// Fails if `changes` would overwrite a file that git couldn't restore, because it is uncommitted or ignored.
 fn require_committed(dir: &Path, directory: &Directory, changes: &folder::Files) -> Result<()> {
-    let uncommitted = Checkout::open(dir).map(|checkout| checkout.uncommitted).unwrap_or_default();
+    let uncommitted = Checkout::open(dir, &directory.folder).map(|checkout| checkout.uncommitted).unwrap_or_default();
     let is_at_risk = |name: &&str| dir.join(name).is_file() && (uncommitted.contains(*name) || !directory.has(name));
     let names: Vec<&str> = changes.keys().map(String::as_str).filter(is_at_risk).collect();
     if names.is_empty() {
@@ -166,7 +172,11 @@ async fn save(dir: &Path, changes: &folder::Files, files: &mut Files, session: &
             files.copy(file, &scratch.path().join(&file.digest), session).await?;
         }
     }
-    folder::save(dir, changes, |file| fs::read(scratch.path().join(&file.digest))).map_err(invalid)
+    folder::save(dir, changes, |file| fs::read(scratch.path().join(&file.digest))).map_err(invalid)?;
+    for name in listing::keep_pulled(dir, changes)?.iter().filter(|_| !session.is_json()) {
+        output::note(&format!("Git ignores {name}, which the course needs. Commit it with `git add --force`."));
+    }
+    Ok(())
 }
 
 /// Adds any missing parts to the merge base on the server, and records the pulled values locally.
@@ -184,7 +194,8 @@ async fn record(
     let Some(stored) = &live.base else { return Ok(()) };
     base.adopt(pulled, &live.parts, &live.ids);
     // Forget the values that earlier pulls recorded. Keep only the id of the last applied git commit.
-    seen.retain(|it| base.commit() == Some(it.as_str()));
+    let revision = base.revision();
+    seen.retain(|it| revision.as_ref() == Some(it));
     seen.extend(merge::fingerprints(&live.parts, &base));
     seen.extend(merge::fingerprints(deleted, &base));
     Pulled::new(dir, &live.course_id, session).write(seen)?;
@@ -196,10 +207,10 @@ async fn record(
     }
 }
 
-/// Rereads the folder after a pull, and warns if it differs from `target`. This can happen if git ignores a pulled
-/// file.
-fn verify(dir: &Path, target: &Parts, live: &Live) -> Result<()> {
-    let folder = Directory::open_with(dir, Stored::of(live))?.folder;
+/// Warns if the folder, as read after a pull, differs from `target`.
+fn verify(mut directory: Directory, target: &Parts, live: &Live) -> Result<()> {
+    directory.follow(live);
+    let folder = directory.folder;
     let mut parts = Parts::of(&folder.course).map_err(invalid)?;
     merge::settle(&mut parts, target, &folder.relative_dates);
     let parts = parts.by_id();

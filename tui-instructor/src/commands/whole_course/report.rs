@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use lectern_archive::folder::{NO_VALUE, describe_value, setting_name};
 use lectern_archive::merge::{Detail, Difference};
-use lectern_archive::{Kind, Part, PartId, Parts};
+use lectern_archive::{Kind, PartId, Parts, Rename};
 use lectern_cli::text;
 use serde_json::{Value, json};
 
@@ -86,6 +86,11 @@ impl Reporter {
         if matches!(field, "attachments" | "tests" | "public") {
             return Some(format!("{name} ({})", changed_files(folder, server)));
         }
+        let (folder, server) = if field == "file" && folder["name"] != server["name"] {
+            (&folder["name"], &server["name"])
+        } else {
+            (folder, server)
+        };
         let [folder, server] =
             [folder, server].map(|value| describe_value(difference.part.kind, field, value, &self.zone));
         let is_long = |text: &String| text.chars().count() > MAX_VALUE_CHARS;
@@ -134,24 +139,10 @@ fn changed_files(a: &Value, b: &Value) -> String {
     if names.len() > MAX_FILE_NAMES { text::count(names.len(), "file", "files") } else { names.join(", ") }
 }
 
-/// Detects likely renames. Returns a hint for each new part that resembles a removed part.
-pub fn renames(differences: &[Difference], folder: &Parts, live: &Parts) -> Vec<String> {
-    let (in_folder, on_server) = (folder.by_id(), live.by_id());
-    let is_same = |a: &Part, b: &Part| {
-        let has_same = |field: &&str| !a.get(field).is_null() && a.get(field) == b.get(field);
-        let has_same_file = !a.get("file").is_null() && a.get("file")["digest"] == b.get("file")["digest"];
-        a.id.kind == b.id.kind && (has_same_file || ["title", "name", "prompt", "description"].iter().any(has_same))
-    };
-    let only = |detail: Detail| differences.iter().filter(move |it| it.detail == detail).map(|it| &it.part);
-    let removed: Vec<&Part> = only(Detail::OnlyOnServer).filter_map(|part| on_server.get(part).copied()).collect();
-    let mut hints = Vec::new();
-    for new in only(Detail::OnlyInFolder).filter_map(|part| in_folder.get(part).copied()) {
-        if let Some(old) = removed.iter().copied().find(|&old| is_same(new, old)) {
-            let key = &old.id.key;
-            hints.push(format!("{} looks like {key}. If it is the same, give it `key = \"{key}\"`.", new.id));
-        }
-    }
-    hints
+/// Says how to keep a renamed part.
+pub fn rename_hint(Rename { new, old, .. }: &Rename) -> String {
+    let advice = if new.kind == Kind::Section { "keep its name".into() } else { format!("give it `key = \"{old}\"`") };
+    text::clean(&format!("{new} looks like {old}. If it is the same, {advice}."))
 }
 
 /// Counts parts by kind, such as `2 modules`. Leaves out the kinds that don't occur.
@@ -208,17 +199,5 @@ mod tests {
             "Changes:\n  update  assignment hw1: due = 2027-01-26; text; starter (a.py)"
         );
         assert_eq!(reporter.section("Changes:", &[], Direction::FromFolder), None);
-    }
-
-    #[test]
-    fn likely_rename_produces_a_hint() {
-        let part = |key: &str| Part {
-            id: PartId::new(Kind::Assignment, key),
-            fields: json!({"title": "Loops"}).as_object().unwrap().clone(),
-        };
-        let only = |key: &str, detail| Difference { part: part(key).id, detail, side: Side::Folder };
-        let differences = [only("loops", Detail::OnlyInFolder), only("hw1", Detail::OnlyOnServer)];
-        let hints = renames(&differences, &Parts(vec![part("loops")]), &Parts(vec![part("hw1")]));
-        assert_eq!(hints, ["assignment loops looks like hw1. If it is the same, give it `key = \"hw1\"`."]);
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use futures_util::future::join_all;
 use lectern_archive::{Kind, StoredFile};
 use lectern_cli::scratch::Scratch;
 use lectern_cli::{Error, Result, Session};
@@ -14,6 +15,10 @@ use super::files::Files;
 use super::live::Live;
 use super::steps::{Step, Write};
 use super::{Listener, bundles};
+
+/// The number of steps whose files are uploaded at once. The calls stay in order, because that gives parts their
+/// positions.
+const CONCURRENT_UPLOADS: usize = 8;
 
 /// Runs the steps in order, and stops at the first that fails.
 pub async fn run(
@@ -30,18 +35,27 @@ pub async fn run(
         }
     }
     let mut sender = Sender { course: live.course.about.slug.clone(), module_ids, files, listener, session };
-    for step in steps {
-        if let Err(mut error) = Box::pin(sender.step(step)).await {
-            if let Error::Refused { message, .. } | Error::LocalFile { message } = &mut error {
-                *message = format!("{}: {message}", step.part);
+    // An interrupted run leaves its uploads open for an hour, and a user may have only 20. So later runs send one file
+    // at a time.
+    let is_first = live.course.materials.is_empty() && live.course.assignments.is_empty();
+    for steps in steps.chunks(if is_first { CONCURRENT_UPLOADS } else { 1 }) {
+        let uploads = Box::pin(sender.upload_files(steps)).await;
+        for (step, upload_id) in steps.iter().zip(uploads) {
+            let upload_id = upload_id.map_err(|error| with_part(error, step))?;
+            Box::pin(sender.step(step, upload_id)).await.map_err(|error| with_part(error, step))?;
+            if let Some(note) = &step.note {
+                (listener.note)(note);
             }
-            return Err(error);
-        }
-        if let Some(note) = &step.note {
-            (listener.note)(note);
         }
     }
     Ok(())
+}
+
+fn with_part(mut error: Error, step: &Step) -> Error {
+    if let Error::Refused { message, .. } | Error::LocalFile { message } = &mut error {
+        *message = format!("{}: {message}", step.part);
+    }
+    error
 }
 
 struct Sender<'a> {
@@ -54,17 +68,12 @@ struct Sender<'a> {
 }
 
 impl Sender<'_> {
-    async fn step(&mut self, step: &Step) -> Result<()> {
+    async fn step(&mut self, step: &Step, upload_id: Option<String>) -> Result<()> {
         let mut write = step.write.clone();
         let module_id = step.module.as_ref().and_then(|key| self.module_ids.get(key)).cloned().unwrap_or_default();
-        let upload_id = match (&mut write, &step.files) {
-            (Write::SetChecker(request), Some(tests)) => {
-                self.upload_tests(request, tests, &step.public).await?;
-                None
-            }
-            (_, Some(files)) => Some(self.upload_files(files).await?),
-            (_, None) => None,
-        };
+        if let (Write::SetChecker(request), Some(tests)) = (&mut write, &step.files) {
+            self.upload_tests(request, tests, &step.public).await?;
+        }
         match &mut write {
             Write::CreateAssignment(it) => it.attachments_upload_id = upload_id.unwrap_or_default(),
             Write::UpdateAssignment(it) => it.attachments_upload_id = upload_id,
@@ -110,19 +119,36 @@ impl Sender<'_> {
         Ok(())
     }
 
-    /// Uploads a material's file or an assignment's starter files. Returns the upload id, which is empty if there are
-    /// no files.
-    async fn upload_files(&mut self, files: &[StoredFile]) -> Result<String> {
-        if files.is_empty() {
-            return Ok(String::new());
+    /// Uploads the materials and starter files of several steps at once. Returns each step's upload id, which is empty
+    /// for an empty list of files.
+    async fn upload_files(&mut self, steps: &[Step]) -> Vec<Result<Option<String>>> {
+        let mut copies = Vec::new();
+        for step in steps {
+            copies.push(match &step.files {
+                Some(files) if step.part.kind != Kind::Checker => Some((files, self.copy(files).await)),
+                _ => None,
+            });
         }
+        let sender = &*self;
+        let mut uploads = Vec::new();
+        for copy in copies {
+            uploads.push(async move {
+                let Some((files, copy)) = copy else { return Ok(None) };
+                let (_scratch, local) = copy?;
+                sender.upload(&local, files).await.map(Some)
+            });
+        }
+        join_all(uploads).await
+    }
+
+    async fn copy(&mut self, files: &[StoredFile]) -> Result<(Scratch, Vec<LocalFile>)> {
         let (scratch, mut local) = (Scratch::new()?, Vec::new());
         for file in files {
             let path = scratch.path().join(local.len().to_string());
             self.files.copy(file, &path, self.session).await?;
             local.push(LocalFile::named(path, &file.name));
         }
-        self.upload(&local, files).await
+        Ok((scratch, local))
     }
 
     async fn upload_tests(
@@ -157,7 +183,10 @@ impl Sender<'_> {
         Ok(())
     }
 
-    async fn upload(&mut self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
+    async fn upload(&self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
+        if files.is_empty() {
+            return Ok(String::new());
+        }
         let declarations: Vec<v1::FileDeclaration> = files.iter().map(declaration).collect();
         upload_declared(self.session.client(), &self.course, local, declarations, self.listener.progress).await
     }

@@ -93,7 +93,7 @@ impl Reader<'_> {
     fn files(&mut self, directory: &str) -> Result<Value> {
         let mut files = Vec::new();
         for path in self.paths_in(directory) {
-            let bytes = self.content(&path)?;
+            let bytes = self.content(&path, false)?;
             let file = store(&mut self.folder, &path, &path[directory.len()..], &bytes, 0);
             files.push(StoredFile { executable: self.source.is_executable(&path), ..file });
         }

@@ -1,0 +1,181 @@
+//! The `content` setting, which makes materials of a repository's files, and modules of its directories.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use globset::{GlobBuilder, GlobMatcher};
+use lectern_markdown::{Format, is_index, is_picture};
+
+use super::{
+    ANNOUNCEMENTS, ASSIGNMENTS, COURSE_FILE, MATERIALS, QUESTIONS, SYLLABUS, extension, is_course_path, is_junk,
+};
+use crate::check::is_safe_path;
+
+/// Words in the names of files that students probably shouldn't get.
+const PRIVATE_WORDS: [&str; 16] = [
+    "answer",
+    "autograder",
+    "exam",
+    "final",
+    "grade",
+    "grading",
+    "hidden",
+    "instructor",
+    "key",
+    "midterm",
+    "private",
+    "secret",
+    "sol",
+    "soln",
+    "solution",
+    "solved",
+];
+/// Directories that hold a site's machinery.
+const TOOL_DIRECTORIES: [&str; 7] = ["node_modules", "renv", "site_libs", "themes", "vendor", "venv", "website"];
+
+/// The entries of `content`. It is empty if the folder has no such setting.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Selection {
+    included: Vec<GlobMatcher>,
+    excluded: Vec<GlobMatcher>,
+}
+
+/// Sorts by the entry of `content`, and then by path, with `week2` before `week10` and a README first.
+pub(super) type Rank = (usize, Vec<(bool, String)>, String);
+
+/// Returns `a`, `a/b` and `a/b/c` for `a/b/c`.
+fn prefixes(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/').map(|(at, _)| &path[..at]).chain([path])
+}
+
+fn is_visible(path: &str) -> bool {
+    !is_junk(path) && !path.split('/').any(|name| name.starts_with('.'))
+}
+
+impl Selection {
+    pub(super) fn add(&mut self, entry: &str) -> Result<(), globset::Error> {
+        let is_exclusion = entry.starts_with('!');
+        let pattern = entry.trim_start_matches('!').trim_end_matches('/');
+        let depth = if is_exclusion && !pattern.contains('/') { "**/" } else { "" };
+        let pattern = if pattern == "." { "*" } else { pattern.trim_start_matches("./").trim_start_matches('/') };
+        let glob = GlobBuilder::new(&format!("{depth}{pattern}"))
+            .literal_separator(true)
+            .backslash_escape(true)
+            .case_insensitive(is_exclusion)
+            .build()?;
+        if is_exclusion { &mut self.excluded } else { &mut self.included }.push(glob.compile_matcher());
+        Ok(())
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.included.is_empty() && self.excluded.is_empty()
+    }
+
+    /// Returns the first entry that matches the file or a directory above it, and what it matches.
+    fn entry<'a>(&self, path: &'a str) -> Option<(usize, &'a str)> {
+        // Lectern's own directories hold answers, so a wildcard doesn't open them.
+        let own = [ASSIGNMENTS, QUESTIONS, ANNOUNCEMENTS].into_iter().find(|it| path.starts_with(it));
+        let own = own.unwrap_or_default().trim_end_matches('/');
+        let mut entries = self.included.iter().enumerate().filter(|(_, it)| it.glob().glob().starts_with(own));
+        entries.find_map(|(index, glob)| Some((index, prefixes(path).find(|prefix| glob.is_match(prefix))?)))
+    }
+
+    /// Returns true if the file is a material without being listed in a `[[material]]` table.
+    pub(super) fn has(&self, path: &str) -> bool {
+        let is_own =
+            path == COURSE_FILE || path == SYLLABUS || (path.starts_with(QUESTIONS) && extension(path) == "toml");
+        (path.starts_with(MATERIALS) || self.entry(path).is_some())
+            && !is_own
+            && is_visible(path)
+            && !self.excluded.iter().any(|glob| prefixes(path).any(|prefix| glob.is_match(prefix)))
+    }
+
+    /// Returns the directory that is the file's module.
+    pub(super) fn module<'a>(&self, path: &'a str) -> Option<&'a str> {
+        self.entry(path).map(|(_, matched)| matched).filter(|matched| *matched != path && *matched != "materials")
+    }
+
+    pub(super) fn rank(&self, path: &str) -> Rank {
+        let names = path.split('/').map(|name| (!is_index(name), padded(name))).collect();
+        (self.entry(path).map_or(usize::MAX, |(index, _)| index), names, path.into())
+    }
+
+    /// Returns the entries that match nothing.
+    pub(super) fn unused<'a>(&'a self, paths: &'a BTreeSet<String>) -> impl Iterator<Item = &'a str> {
+        let is_used = |glob: &GlobMatcher| paths.iter().flat_map(|path| prefixes(path)).any(|it| glob.is_match(it));
+        self.included.iter().filter(move |glob| !is_used(glob)).map(|glob| glob.glob().glob())
+    }
+}
+
+/// Pads each number in a name with zeros, so that numbers sort by value.
+fn padded(name: &str) -> String {
+    let characters: Vec<char> = name.to_lowercase().chars().collect();
+    let runs = characters.chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()).map(String::from_iter);
+    runs.map(|run| if run.starts_with(|c: char| c.is_ascii_digit()) { format!("{run:0>12}") } else { run }).collect()
+}
+
+/// A first `content` setting for a repository.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Suggestion {
+    /// The entries of the setting.
+    pub content: Vec<String>,
+    /// The files and directories that were left out because their names suggest answers.
+    pub private: BTreeSet<String>,
+    /// The other top-level files and directories that were left out.
+    pub left_out: BTreeSet<String>,
+}
+
+fn is_document(path: &str) -> bool {
+    Format::of(path).is_some_and(|format| format != Format::Html)
+        || matches!(&*extension(path), "pdf" | "docx" | "pptx" | "rst")
+}
+
+fn looks_private(path: &str) -> bool {
+    let name = super::file_name(path).to_lowercase();
+    let mut words = name.split(|c: char| !c.is_alphabetic()).map(|word| word.strip_suffix('s').unwrap_or(word));
+    words.any(|word| {
+        PRIVATE_WORDS.contains(&word)
+            || word.starts_with("instructor")
+            || (word.contains("solution") && !word.contains("resolution"))
+    })
+}
+
+/// Chooses the directories that hold documents or pictures, and the documents at the top.
+pub fn suggest(paths: &[String]) -> Suggestion {
+    let mut suggestion = Suggestion::default();
+    let mut by_top: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for path in paths.iter().filter(|path| is_visible(path) && is_safe_path(path) && *path != SYLLABUS) {
+        match prefixes(path).find(|prefix| looks_private(prefix)) {
+            Some(private) => _ = suggestion.private.insert(private.into()),
+            None => by_top.entry(prefixes(path).next().unwrap_or(path)).or_default().push(path),
+        }
+    }
+    let mut tops: Vec<_> = by_top.into_iter().collect();
+    tops.sort_by_cached_key(|(top, files)| (files != &[*top], !is_index(top), padded(top)));
+    for (top, files) in tops {
+        let is_tool = top.starts_with('_') || TOOL_DIRECTORIES.contains(&top);
+        let is_own = is_course_path(files[0]) && top != "materials";
+        let documents: Vec<&str> = files.iter().copied().filter(|path| is_document(path)).collect();
+        let nested: Vec<&str> = documents.iter().filter_map(|it| prefixes(it).nth(1).filter(|dir| dir != it)).collect();
+        let has_chapters = nested.iter().collect::<BTreeSet<_>>().len() > 1 && nested.len() * 2 > documents.len();
+        let entry = if is_tool || is_own || (documents.is_empty() && !files.iter().any(|path| is_picture(path))) {
+            suggestion.left_out.insert(top.into());
+            continue;
+        } else if files == [top] {
+            format!("*.{}", top.rsplit('.').next().unwrap_or(top))
+        } else if top == "materials" || (has_chapters && !top.contains(|c: char| c.is_ascii_digit())) {
+            format!("{}/*", globset::escape(top))
+        } else {
+            globset::escape(top)
+        };
+        if !suggestion.content.contains(&entry) {
+            suggestion.content.push(entry);
+        }
+    }
+    let mut selection = Selection::default();
+    suggestion.content.retain(|entry| selection.add(entry).is_ok());
+    suggestion.left_out.retain(|path| !selection.has(path));
+    let private = suggestion.private.iter().filter(|path| selection.has(path));
+    let names: BTreeSet<&str> = private.map(|path| super::file_name(path)).collect();
+    suggestion.content.extend(names.iter().map(|name| format!("!{}", globset::escape(name))));
+    suggestion
+}
