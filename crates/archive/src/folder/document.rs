@@ -142,7 +142,10 @@ fn patch_item(item: &mut Item, name: &str, old: Option<&Value>, new: &Value) {
 /// Edits a TOML array of tables to match `new`. `old[i]` holds the previous settings of `tables[i]`.
 fn patch_tables(tables: &mut ArrayOfTables, old: &[&Fields], new: &[&Fields]) {
     let identity = |fields: &Fields, index: usize| {
-        ["key", "name", "item"].iter().find_map(|name| fields.get(*name)).map_or(index.to_string(), Value::to_string)
+        ["key", "name", "item", "file"]
+            .iter()
+            .find_map(|name| fields.get(*name))
+            .map_or(index.to_string(), Value::to_string)
     };
     let old_indexes: BTreeMap<String, usize> =
         old.iter().enumerate().map(|(index, fields)| (identity(fields, index), index)).collect();

@@ -126,6 +126,9 @@ proptest! {
             let module = Some(seed % (course.modules.len() + 1)).filter(|number| *number > 0);
             let moved = seed % course.materials.len();
             course.materials[moved].module = module;
+            if course.materials[moved].file.name.contains(".pdf") {
+                course.materials[moved].title = "Edited".into();
+            }
             course.materials.rotate_left(moved);
             course.materials.push(Material { slug: "c".into(), title: "C".into(), module, release_at: None, file: file(&added) });
             if seed % 5 == 0 {

@@ -42,6 +42,8 @@ impl<'a> Renderer<'a> {
             if position.is_some() || !is_default || !is_selected {
                 let mut table =
                     Fields::from_iter([("file".into(), path.clone().into()), ("key".into(), key.clone().into())]);
+                // Stating the key would end a clash, and so change the key of the namesake.
+                table.retain(|name, _| name != "key" || states_key || unmoved.is_none());
                 table.extend(settings);
                 listed.push((position.unwrap_or(usize::MAX), Value::Object(table)));
             }
