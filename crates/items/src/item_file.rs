@@ -26,7 +26,7 @@ use lectern_grading::points;
 use lectern_proto::v1::{ItemContent, ItemOption, NumericAnswer};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, names, toml_problem};
+use crate::{Problem, names, toml_number, toml_problem};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -47,6 +47,7 @@ struct Item {
     kind: String,
     prompt: String,
     #[serde(default = "one")]
+    #[serde(deserialize_with = "toml_number::required")]
     points: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     topics: Vec<String>,
@@ -80,14 +81,17 @@ struct ChoiceOption {
     feedback: String,
     /// The percentage of the question's points that this option earns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "toml_number::optional")]
     weight: Option<String>,
 }
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 struct Number {
+    #[serde(deserialize_with = "toml_number::required")]
     value: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[serde(deserialize_with = "toml_number::required")]
     tolerance: String,
 }
 

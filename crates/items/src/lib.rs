@@ -23,6 +23,7 @@ mod qti;
 mod quiz_file;
 mod rubric_file;
 mod span;
+mod toml_number;
 mod xml;
 
 use std::io::{Cursor, Read, Seek, SeekFrom};

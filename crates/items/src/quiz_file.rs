@@ -20,7 +20,7 @@ use lectern_grading::points;
 use lectern_proto::v1::{ItemPool, QuizEntry, QuizSettings};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, names, span, toml_problem};
+use crate::{Problem, names, span, toml_number, toml_problem};
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
@@ -59,6 +59,7 @@ struct Entry {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     items: Vec<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(default, deserialize_with = "toml_number::optional")]
     points: Option<String>,
 }
 

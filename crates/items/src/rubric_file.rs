@@ -23,7 +23,7 @@ use lectern_grading::points;
 use lectern_proto::v1::{Criterion, RatingLevel, Scoring};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, names, toml_problem};
+use crate::{Problem, names, toml_number, toml_problem};
 
 /// The maximum key length that the server accepts.
 const MAX_KEY_CHARS: usize = 40;
@@ -43,6 +43,7 @@ struct TomlCriterion<L> {
     title: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     description: String,
+    #[serde(deserialize_with = "toml_number::required")]
     points: String,
     #[serde(default = "one")]
     scoring: String,
@@ -60,6 +61,7 @@ struct TomlLevel {
     title: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     description: String,
+    #[serde(deserialize_with = "toml_number::required")]
     points: String,
 }
 
