@@ -85,7 +85,8 @@ pub fn attempt(attempt: &v1::QuizAttempt) -> Value {
     })
 }
 
-fn question(question: &v1::Question) -> Value {
+/// Converts a question of an attempt, with its answer and result.
+pub fn question(question: &v1::Question) -> Value {
     json!({
         "number": question.number, "kind": kind_name(question.kind()), "prompt": question.prompt,
         "options": question.options, "points": points(question.points), "revision": question.revision,

@@ -45,6 +45,7 @@ pub mod late_text;
 mod percent;
 pub mod plan;
 pub mod points;
+pub mod quiz;
 pub mod results;
 pub mod rubric;
 pub mod scheme;
