@@ -19,6 +19,7 @@ mod model;
 mod places;
 mod program;
 mod screens;
+mod tasks;
 #[cfg(test)]
 mod tests;
 mod words;

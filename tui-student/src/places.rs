@@ -7,7 +7,7 @@ use lectern_cli::home::deadline;
 use lectern_cli::text;
 use lectern_proto::v1;
 use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::place::Place;
+use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
@@ -28,11 +28,11 @@ use crate::screens::practice::Mastery;
 use crate::screens::syllabus::SyllabusScreen;
 use crate::screens::workbench::Workbench;
 
-const ASSIGNMENT: &str = "assignment";
+pub const ASSIGNMENT: &str = "assignment";
 const FEEDBACK: &str = "feedback";
 const TESTS: &str = "tests";
 const PAGE: &str = "page";
-const COURSE: &str = "course";
+pub const QUIZ: &str = "quiz";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
 /// The name, title and keywords of each course screen that isn't a tab.
@@ -85,7 +85,7 @@ pub fn load_preview(place: &Place, cx: &mut Cx<'_, Student>) {
     if place.kind != PAGE || cx.model.finder.first_pages.contains_key(&place.name) {
         return;
     }
-    let (course, slug) = split(place);
+    let (course, slug) = place.split();
     let request = cx.run(material_effect(material::Effect::Pages {
         course: course.into(),
         material: slug.into(),
@@ -113,19 +113,14 @@ pub fn received(request: RequestId, message: Message, model: &mut Model) -> Opti
     None
 }
 
-/// Splits a place's name into its course and the rest.
-fn split(place: &Place) -> (&str, &str) {
-    place.name.split_once('/').unwrap_or((&place.name, ""))
-}
-
 fn material_of<'a>(place: &Place, model: &'a Model) -> Option<&'a v1::Material> {
-    let (course, slug) = split(place);
+    let (course, slug) = place.split();
     model.finder.materials.get(course)?.iter().find(|material| material.slug == slug)
 }
 
 /// Returns the Markdown for a place's preview.
 pub fn preview(place: &Place, model: &Model) -> Option<String> {
-    let (course, slug) = split(place);
+    let (course, slug) = place.split();
     match place.kind {
         ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
         PAGE => {
@@ -207,13 +202,23 @@ fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
     places.extend(graded.map(|it| place(&it.course_slug, &it.assignment_slug, &it.title, it.points_possible, None)));
     let mut seen = BTreeSet::new();
     places.retain(|place| seen.insert(place.name.clone()));
+    for place in &mut places {
+        let (course, slug) = place.split();
+        let is_quiz = model
+            .assignments
+            .get(course)
+            .into_iter()
+            .flatten()
+            .any(|it| it.slug == slug && lectern_cli::quiz::is_quiz(it));
+        place.tags.extend(is_quiz.then_some(QUIZ));
+    }
     places.extend(details);
     places
 }
 
 /// Opens the screen for a destination.
 pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
-    let (course, rest) = split(place);
+    let (course, rest) = place.split();
     let assignment_ref = AssignmentRef::new(course, rest.split('/').next().unwrap_or(rest));
     match (place.kind, if rest.is_empty() { course } else { rest }) {
         (ASSIGNMENT, _) => cx.push(AssignmentScreen::new(assignment_ref)),

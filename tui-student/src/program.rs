@@ -5,7 +5,7 @@ use lectern_cli::submission::explain_still_counts;
 use lectern_client::Dirs;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::place::Place;
+use lectern_tui_kit::place::{Place, Task};
 use lectern_tui_kit::placeholders;
 use lectern_tui_kit::program::{Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
@@ -146,6 +146,10 @@ impl Program for Student {
 
     fn has_saved_draft(dirs: &Dirs, text: &str) -> bool {
         drafts::contains_text(dirs, text)
+    }
+
+    fn tasks(model: &Model) -> &'static [Task<Self>] {
+        if model.account.signed_in { crate::tasks::TASKS } else { &[] }
     }
 
     fn places(model: &Model) -> Vec<Place> {

@@ -44,6 +44,7 @@ pub mod painter;
 pub mod place;
 pub mod placeholders;
 pub mod program;
+pub mod quiz;
 pub mod remote;
 pub mod render_context;
 pub mod runtime;

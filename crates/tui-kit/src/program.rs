@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::action::{Action, Scope};
 use crate::files::Listing;
-use crate::place::Place;
+use crate::place::{Place, Task};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
 
@@ -73,6 +73,11 @@ pub trait Program: Debug + Sized + 'static {
     /// Returns the places that the user can jump to by name, based on the data in the model.
     fn places(_model: &Self::Model) -> Vec<Place> {
         Vec::new()
+    }
+
+    /// Returns the tasks that the finder offers on every screen.
+    fn tasks(_model: &Self::Model) -> &'static [Task<Self>] {
+        &[]
     }
 
     /// Called when the finder opens. The program can start loading more places into the model with [`Cx::run`].

@@ -1,5 +1,5 @@
 //! The finder: a search box for the current screen's commands and for *places*, which are destinations such as courses
-//! and assignments. It previews the selected result.
+//! and assignments. It previews the selected result. It also lists the program's tasks, and asks which place one is for.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
 use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
@@ -10,7 +10,7 @@ use ratatui::text::{Line, Span};
 
 use super::{App, Overlay};
 use crate::action::{Action, NAVIGATION_ACTIONS, PAGE_DOWN, PAGE_UP, PALETTE};
-use crate::place::Place;
+use crate::place::{Place, Task};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
@@ -25,6 +25,9 @@ const MIN_STACKED_HEIGHT: u16 = 15;
 /// Only this many lines of a preview's Markdown are laid out, so that a long page doesn't slow down typing.
 const MAX_PREVIEW_LINES: usize = 60;
 
+/// Words that say nothing about which task the user means.
+const FILLERS: [&str; 12] = ["a", "an", "the", "my", "to", "for", "of", "in", "on", "i", "do", "how"];
+
 /// The finder's state.
 pub(super) struct Finder {
     query: String,
@@ -34,6 +37,9 @@ pub(super) struct Finder {
     cursor: Cursor,
     /// The last argument passed to [`Program::place_selected`]. Prevents reporting the same selection twice.
     announced: Option<Place>,
+    /// The task for which the user is choosing a place.
+    task: Option<usize>,
+    title: String,
 }
 
 /// The action to run or the destination to open when the user chooses an item.
@@ -42,6 +48,10 @@ pub(super) enum Choice {
     Action(&'static Action),
     Home,
     Place(Place),
+    /// One of the program's tasks, by index.
+    Task(usize),
+    /// A task, and the place to do it for.
+    Target(usize, Place),
 }
 
 /// The result of an input to the finder.
@@ -70,7 +80,9 @@ pub(super) struct Item {
 enum Rank {
     Exact,
     Prefix,
+    TaskTitle,
     Words,
+    TaskWords,
     Keywords,
 }
 
@@ -82,6 +94,36 @@ impl Item {
             hint: place.kind.to_owned(),
             folded: [&place.title, &place.name, &place.keywords].map(|field| text::folded(field)),
             choice: Choice::Place(place),
+        }
+    }
+
+    fn task<P: Program>(index: usize, task: &Task<P>) -> Self {
+        let command: Vec<&str> =
+            task.command.split(' ').take_while(|word| word.starts_with(char::is_lowercase)).collect();
+        let command = command.join(" ");
+        Self {
+            choice: Choice::Task(index),
+            title: task.title.into(),
+            detail: format!("$ {command}"),
+            hint: "task".into(),
+            folded: [task.title, &command, task.words].map(text::folded),
+        }
+    }
+
+    /// Ranks a task. Each word of the query, or its singular, must start one of the task's words.
+    fn rank_task(&self, query: &str) -> Option<Rank> {
+        let is_in = |fields: &[String]| {
+            let has = |stem: &str| fields.iter().flat_map(|field| field.split(' ')).any(|word| word.starts_with(stem));
+            let mut words = query.split_whitespace().filter(|word| !FILLERS.contains(word)).peekable();
+            words.peek().is_some()
+                && words.all(|word| has(word.strip_suffix('s').filter(|stem| stem.len() > 2).unwrap_or(word)))
+        };
+        if self.folded[0] == query {
+            Some(Rank::Exact)
+        } else if is_in(&self.folded[..1]) {
+            Some(Rank::TaskTitle)
+        } else {
+            is_in(&self.folded).then_some(Rank::TaskWords)
         }
     }
 
@@ -99,6 +141,9 @@ impl Item {
     /// Returns how well the item matches `query`, which must be in lower case and without accents. The last segment of
     /// a name also counts as the name, so `hw2` is an exact match for `cs101/hw2`.
     fn rank(&self, query: &str) -> Option<Rank> {
+        if matches!(self.choice, Choice::Task(_)) {
+            return self.rank_task(query);
+        }
         let [title, name, keywords] = self.folded.each_ref().map(String::as_str);
         let names = [title, name, name.rsplit('/').next().unwrap_or(name)];
         let has_words =
@@ -124,6 +169,14 @@ fn search(query: &str, items: &[Item]) -> Vec<usize> {
     }
     let mut ranked: Vec<(Rank, usize)> =
         items.iter().enumerate().filter_map(|(at, item)| Some((item.rank(&query)?, at))).collect();
+    // The last words may name a task's place, as in `publish homework 2`.
+    for (end, _) in query.rmatch_indices(' ') {
+        if !ranked.is_empty() {
+            break;
+        }
+        let tasks = items.iter().enumerate().filter(|(_, item)| matches!(item.choice, Choice::Task(_)));
+        ranked.extend(tasks.filter_map(|(at, item)| Some((item.rank(&query[..end])?, at))));
+    }
     ranked.sort_unstable();
     if !ranked.is_empty() {
         return ranked.into_iter().map(|(_, at)| at).collect();
@@ -142,7 +195,27 @@ fn search(query: &str, items: &[Item]) -> Vec<usize> {
 
 impl Finder {
     pub(super) fn new(items: Vec<Item>) -> Self {
-        Self { query: String::new(), matches: search("", &items), items, cursor: Cursor::default(), announced: None }
+        Self {
+            query: String::new(),
+            matches: search("", &items),
+            items,
+            cursor: Cursor::default(),
+            announced: None,
+            task: None,
+            title: "Search pages and commands".into(),
+        }
+    }
+
+    pub(super) fn for_task(task: usize, title: String, items: Vec<Item>) -> Self {
+        Self { task: Some(task), title, ..Self::new(items) }
+    }
+
+    /// Returns the end of the query that the selected item doesn't match.
+    pub(super) fn unused_words(&self) -> &str {
+        let matches =
+            |end: &usize| self.selected().is_some_and(|item| item.rank(&text::folded(&self.query[..*end])).is_some());
+        let mut ends = std::iter::once(self.query.len()).chain(self.query.rmatch_indices(' ').map(|(at, _)| at));
+        ends.find(matches).map_or("", |end| self.query[end..].trim())
     }
 
     fn selected(&self) -> Option<&Item> {
@@ -161,7 +234,7 @@ impl Finder {
 
     /// Replaces the items. If the user has moved the cursor, it stays on its item.
     fn set_items(&mut self, items: Vec<Item>) {
-        let key = |item: &Item| (item.detail.clone(), item.hint.clone());
+        let key = |item: &Item| (item.title.clone(), item.detail.clone(), item.hint.clone());
         let selected = self.selected().filter(|_| self.cursor.selected() > 0).map(key);
         self.matches = search(&self.query, &items);
         let row = selected.and_then(|selected| self.matches.iter().position(|at| key(&items[*at]) == selected));
@@ -203,7 +276,7 @@ impl Finder {
 
     fn view_results(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
-        let inner = canvas.pane(area, "Search pages and commands", true);
+        let inner = canvas.pane(area, &self.title, true);
         let count = format!("{}/{}", self.matches.len(), self.items.len());
         let prompt = right_aligned(inner, &count, theme.dim, canvas);
         canvas.line(prompt, Line::from(vec![Span::styled(": ", theme.key), Span::raw(self.query.clone())]));
@@ -273,22 +346,55 @@ impl<P: Program> App<P> {
             .actions()
             .filter(|action| **action != PALETTE && is_unique(action) && self.disabled(action).is_none())
             .partition(|action| NAVIGATION_ACTIONS.contains(action));
-        let mut places = P::places(&self.model);
-        // Several courses can have an `hw1`, so list the destinations in the open course first.
-        let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
-        places.sort_by_cached_key(|place| {
-            !titles.iter().any(|title| title.split('/').next() == place.name.split('/').next())
-        });
+        let places = self.nearest_places();
         let home = (self.layers.len() > 1)
             .then(|| Item { choice: Choice::Home, ..Item::place(Place::new("home", "Home", "screen")) });
         let places = home.into_iter().chain(places.into_iter().map(Item::place));
-        others.into_iter().map(to_item).chain(places).chain(moves.into_iter().map(to_item)).collect()
+        let tasks = P::tasks(&self.model).iter().enumerate().map(|(index, task)| Item::task(index, task));
+        others.into_iter().map(to_item).chain(places).chain(tasks).chain(moves.into_iter().map(to_item)).collect()
+    }
+
+    /// Returns the program's places. Those of the open course come first, because several courses can have an `hw1`.
+    fn nearest_places(&self) -> Vec<Place> {
+        let mut places = P::places(&self.model);
+        let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
+        places.sort_by_cached_key(|place| !titles.iter().any(|title| title.split('/').next() == Some(place.split().0)));
+        places
+    }
+
+    /// Returns the places that a task can be done for. One that is open comes first.
+    pub(super) fn task_targets(&self, index: usize) -> Vec<Item> {
+        let Some(task) = P::tasks(&self.model).get(index) else { return Vec::new() };
+        let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
+        let mut places = self.nearest_places();
+        places.retain(|place| place.is(task.needs));
+        places.sort_by_key(|place| {
+            !titles.iter().flat_map(|title| title.split(['/', ' '])).any(|word| word == place.split().1)
+        });
+        places
+            .into_iter()
+            .map(|place| Item { choice: Choice::Target(index, place.clone()), ..Item::place(place) })
+            .collect()
+    }
+
+    fn command_lines(
+        &self,
+        index: usize,
+        place: Option<&Place>,
+        width: u16,
+        ctx: &RenderContext,
+    ) -> Vec<Line<'static>> {
+        let Some(task) = P::tasks(&self.model).get(index) else { return Vec::new() };
+        let command = text::clean(&format!("$ {}", task.command_line(place)));
+        let label = Line::styled("Press enter to start. In a shell:", ctx.theme.dim);
+        std::iter::once(label).chain(text::wrapped(&command, width, ctx.theme.key)).collect()
     }
 
     /// Refreshes the open finder's items if there is new data. Calls `Program::place_selected` if the selection has
     /// moved to another destination.
     pub(super) fn sync_finder(&mut self, has_new_data: bool) {
-        let items = (has_new_data && matches!(self.overlay, Some(Overlay::Finder(_)))).then(|| self.finder_items());
+        let Some(Overlay::Finder(Finder { task, .. })) = &self.overlay else { return };
+        let items = has_new_data.then(|| task.map_or_else(|| self.finder_items(), |task| self.task_targets(task)));
         let Some(Overlay::Finder(finder)) = &mut self.overlay else { return };
         if let Some(items) = items {
             finder.set_items(items);
@@ -329,6 +435,11 @@ impl<P: Program> App<P> {
                 lines.extend(
                     (!item.hint.is_empty()).then(|| Line::styled(format!("Key: {}", item.hint), ctx.theme.dim)),
                 );
+            }
+            Choice::Task(index) => lines = self.command_lines(*index, None, width, ctx),
+            Choice::Target(index, place) => {
+                lines = ctx.facts(place.facts.iter().map(|fact| text::clean(fact)), width);
+                lines.extend(self.command_lines(*index, Some(place), width, ctx));
             }
             Choice::Home => lines.push(Line::raw("Go back to the first screen.")),
             Choice::Place(place) => {

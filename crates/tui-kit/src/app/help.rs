@@ -74,7 +74,10 @@ impl<P: Program> App<P> {
                         [action, &similar[similar.len() - 1]].map(|action| self.keymap.display_key(scope, action));
                     ends.join(canvas.ctx.glyphs.dash)
                 };
-                let keys = text::pad(&keys, 18, canvas.ctx.glyphs.ellipsis);
+                // Keys that don't fit beside their help get a line of their own.
+                let fits = text::width(&keys) < 18;
+                lines.extend((!fits).then(|| Line::styled(format!("  {keys}"), theme.key)));
+                let keys = text::pad(if fits { &keys } else { "" }, 18, "");
                 let mut sentences = text::wrap(action.help, width.saturating_sub(20)).into_iter();
                 lines.push(Line::from(vec![
                     Span::styled(format!("  {keys}"), theme.key),

@@ -10,6 +10,7 @@ mod frame;
 mod help;
 mod link;
 mod overlay;
+mod start_task;
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -105,6 +106,7 @@ pub struct App<P: Program> {
     /// Confirmation dialogs that are queued until their screen is on top.
     questions: VecDeque<(ScreenId, ConfirmDialog)>,
     toast: Option<Toast>,
+    queued_action: Option<start_task::QueuedAction>,
     /// Whether the input being handled came from the user (a key, a paste or the mouse).
     is_user_input: bool,
     link: LinkStatus,
@@ -143,6 +145,7 @@ impl<P: Program> App<P> {
             overlay: None,
             questions: VecDeque::new(),
             toast: None,
+            queued_action: None,
             is_user_input: false,
             link: LinkStatus::default(),
             cluster: History::default(),
@@ -311,6 +314,7 @@ impl<P: Program> App<P> {
     }
 
     fn key(&mut self, key: KeyEvent) {
+        self.queued_action = None;
         if self.overlay.is_some() {
             return self.overlay_key(key);
         }
@@ -341,6 +345,7 @@ impl<P: Program> App<P> {
     }
 
     fn mouse(&mut self, event: MouseEvent) {
+        self.queued_action = None;
         if self.overlay.is_some() {
             return self.overlay_mouse(event);
         }
@@ -495,6 +500,7 @@ impl<P: Program> App<P> {
 
     fn done(&mut self, request: RequestId) {
         self.pending_writes.remove(&request);
+        self.run_queued_action(request);
     }
 
     /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that the screens

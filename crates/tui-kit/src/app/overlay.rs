@@ -71,10 +71,12 @@ impl<P: Program> App<P> {
             KeyOutcome::Stay => {}
             KeyOutcome::Close => self.overlay = None,
             KeyOutcome::Choose(choice) => {
-                self.overlay = None;
+                let Some(Overlay::Finder(finder)) = self.overlay.take() else { return };
                 match choice {
                     Choice::Action(action) => self.act(action),
                     Choice::Home => self.go_home(),
+                    Choice::Task(index) => self.choose_task(index, finder.unused_words()),
+                    Choice::Target(index, place) => self.start_task(index, &place),
                     Choice::Place(place) => {
                         self.go_home();
                         self.with_top(|_, cx| P::visit(&place, cx));
@@ -86,7 +88,7 @@ impl<P: Program> App<P> {
 
     /// Returns to the first screen by simulating Esc presses. Stops at a screen that would ask for confirmation before
     /// closing.
-    fn go_home(&mut self) {
+    pub(super) fn go_home(&mut self) {
         let mut presses = 0;
         while presses < MAX_ESC_PRESSES
             && let [_, .., top] = &*self.layers

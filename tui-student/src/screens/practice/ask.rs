@@ -5,6 +5,7 @@ use lectern_cli::practice::{describe_answer, describe_difficulty, passage_locati
 use lectern_proto::v1::{self, Answer};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
 use lectern_tui_kit::mutation::Mutation;
+use lectern_tui_kit::quiz::question_view::{QuestionView, instruction_for};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone, Unsaved};
@@ -24,7 +25,6 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 use crate::screens::header;
-use crate::screens::quiz::question_view::{QuestionView, instruction_for};
 use crate::screens::quiz::sheet::{is_answered, is_complete, is_typed, pick_option};
 
 /// The columns and rows that a pane's frame takes.

@@ -1,8 +1,5 @@
 //! The quiz overview screen, shown before and after an attempt. It lists the quiz's rules and the student's attempts.
 
-mod essay;
-mod field;
-pub mod question_view;
 pub mod sheet;
 pub mod take;
 pub mod view;

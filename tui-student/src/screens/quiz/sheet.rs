@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::v1::{self, Answer, ItemKind, QuizAttemptState};
+use lectern_proto::v1::{self, Answer, QuizAttemptState};
 use lectern_tui_kit::mutation::Mutation;
+pub use lectern_tui_kit::quiz::{is_answered, is_complete, is_typed, pick_option};
 use lectern_tui_kit::remote::{Failure, RequestId};
 
 use crate::answers::{AnswerRequest, PendingAnswer};
@@ -200,46 +201,9 @@ pub fn with_newer_answers(mut attempt: v1::QuizAttempt, known: &[v1::Question]) 
     attempt
 }
 
-/// Returns true if `answer` is present and not empty.
-pub fn is_answered(answer: Option<&Answer>) -> bool {
-    answer.is_some_and(|answer| !answer.chosen.is_empty() || !answer.text.is_empty())
-}
-
 /// Returns true if the attempt is in progress and accepts answers.
 pub fn is_open(attempt: &v1::QuizAttempt) -> bool {
     attempt.state() == QuizAttemptState::InProgress
-}
-
-/// Returns true if the question takes a typed answer.
-pub fn is_typed(question: &v1::Question) -> bool {
-    matches!(question.kind(), ItemKind::Numeric | ItemKind::ShortText | ItemKind::Essay)
-}
-
-/// Returns the answer after the student picks option `number`.
-///
-/// For a single-choice question, the option replaces the answer. For a multiple-choice question, the option is toggled.
-/// For an ordering question, the option is appended, or removed if it was already picked.
-pub fn pick_option(question: &v1::Question, before: Option<&Answer>, number: u32) -> Answer {
-    let mut chosen = before.map(|answer| answer.chosen.clone()).unwrap_or_default();
-    match (question.kind(), chosen.iter().position(|it| *it == number)) {
-        (ItemKind::Choices, Some(at)) => {
-            chosen.remove(at);
-        }
-        (ItemKind::Choices, None) => {
-            chosen.push(number);
-            chosen.sort_unstable();
-        }
-        // Remove the option and all options after it.
-        (ItemKind::Ordering, Some(at)) => chosen.truncate(at),
-        (ItemKind::Ordering, None) => chosen.push(number),
-        _ => chosen = vec![number],
-    }
-    Answer { chosen, text: String::new() }
-}
-
-/// Returns true if the answer can be saved. An answer to an ordering question must contain all options or none.
-pub fn is_complete(question: &v1::Question, answer: &Answer) -> bool {
-    question.kind() != ItemKind::Ordering || answer.chosen.is_empty() || answer.chosen.len() == question.options.len()
 }
 
 /// Formats an answer for use in a message.
@@ -252,6 +216,8 @@ pub fn format_answer(answer: &Answer) -> String {
 
 #[cfg(test)]
 mod tests {
+    use lectern_proto::v1::ItemKind;
+
     use super::*;
 
     fn question(kind: ItemKind) -> v1::Question {

@@ -14,6 +14,7 @@ use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::placeholders;
 use lectern_tui_kit::program::{self, Change};
+use lectern_tui_kit::quiz::field::Field;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
@@ -21,7 +22,6 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 
-use super::field::Field;
 use super::sheet::{
     SaveOutcome, SaveState, Sheet, is_answered, is_complete, is_open, is_typed, pick_option, with_newer_answers,
 };

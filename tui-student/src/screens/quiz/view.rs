@@ -1,16 +1,15 @@
 //! Draws a quiz attempt: a header with the timer and status, a status mark for each question, and the current question.
 
-use lectern_cli::quiz::describe_result;
 use lectern_proto::v1::{self, ItemKind};
+use lectern_tui_kit::quiz::essay;
+use lectern_tui_kit::quiz::field::Field;
+use lectern_tui_kit::quiz::question_view::QuestionView;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::essay;
-use super::field::Field;
-use super::question_view::{QuestionView, instruction_for};
 use super::sheet::{SaveState, is_answered, is_open};
 use super::take::QuizAttemptScreen;
 use crate::screens::header;
@@ -171,21 +170,16 @@ fn status_marks(
 
 fn draw_question(screen: &QuizAttemptScreen, count: usize, area: Rect, canvas: &mut Canvas<'_>) {
     let Some(question) = screen.question() else { return };
-    let title = format!("Question {} of {count}", question.number);
-    let instruction =
-        format!("{}, {}", lectern_cli::text::with_points(question.points), instruction_for(question.kind()));
-    if question.kind() == ItemKind::Essay {
-        return essay::view(screen, question, (&title, &instruction), area, canvas);
-    }
     let question_view = QuestionView {
-        title,
-        question,
         answer: screen.displayed_answer(question),
         cursor: screen.cursor,
-        instruction,
         input: screen.input.as_ref().and_then(Field::line),
-        result: question.result.as_ref().map(|result| (describe_result(result, &question.options, true), result.right)),
+        ..QuestionView::in_quiz(question, count)
     };
+    if question.kind() == ItemKind::Essay {
+        let editor = screen.input.as_ref().and_then(Field::editor);
+        return essay::view(&question_view, editor, &screen.essay_scroll, area, canvas);
+    }
     question_view.view(area, canvas);
 }
 

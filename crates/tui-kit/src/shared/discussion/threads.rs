@@ -42,8 +42,18 @@ impl Threads {
         Self { course: course.to_owned(), course_id, role, scope, open_only: false }
     }
 
+    /// Sets whether the list starts with only the unanswered threads.
+    #[must_use]
+    pub fn open_only(self, open_only: bool) -> Self {
+        Self { open_only, ..self }
+    }
+
     fn toggle_open_only(&mut self, rows: &mut List<v1::Thread>) {
         self.open_only = !self.open_only;
+        self.filter(rows);
+    }
+
+    fn filter(&self, rows: &mut List<v1::Thread>) {
         let only = self.open_only;
         let needs_answer =
             |thread: &v1::Thread| thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
@@ -65,7 +75,9 @@ impl<P: SharedScreens> Listing<P> for Threads {
 
     fn list(&self) -> List<v1::Thread> {
         let key = |thread: &v1::Thread| thread.number.to_string();
-        List::new(Table::new(columns(), key, NO_QUESTIONS).row_style(row_style), "the threads")
+        let mut rows = List::new(Table::new(columns(), key, NO_QUESTIONS).row_style(row_style), "the threads");
+        self.filter(&mut rows);
+        rows
     }
 
     fn title(&self) -> String {

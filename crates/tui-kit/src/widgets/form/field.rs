@@ -9,6 +9,8 @@ use jiff::tz::TimeZone;
 use lectern_cli::{dates, format};
 use ratatui::layout::Rect;
 
+use super::Form;
+use crate::chord::Chord;
 use crate::render_context::RenderContext;
 use crate::widgets::editor::Editor;
 use crate::widgets::line::LineInput;
@@ -19,11 +21,14 @@ use crate::{files, text};
 const BODY_ROWS: u16 = 4;
 
 type Validator = Box<dyn Fn(&str) -> Result<(), String>>;
+type Condition = Box<dyn Fn(&Form) -> bool>;
+type Explanation = Box<dyn Fn(&str, &RenderContext) -> Option<String>>;
 
 /// The kind of value in a single-line field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LineKind {
     Text,
+    List,
     Secret,
     Date,
     StartDate,
@@ -59,6 +64,12 @@ pub struct Field {
     pub(super) date: Option<i64>,
     /// The screen area where the input was last drawn, used to locate mouse clicks.
     pub(super) input_area: Cell<Rect>,
+    /// Whether a single-line field still holds its untouched initial value, which typing replaces.
+    pub(super) is_selected: bool,
+    /// The date that applies until the form is saved.
+    current_date: Option<i64>,
+    pub(super) condition: Option<Condition>,
+    explanation: Option<Explanation>,
 }
 
 impl Field {
@@ -75,6 +86,10 @@ impl Field {
             error: None,
             date: None,
             input_area: Cell::new(Rect::ZERO),
+            is_selected: false,
+            current_date: None,
+            condition: None,
+            explanation: None,
         };
         field.mark_saved();
         field
@@ -88,6 +103,11 @@ impl Field {
     /// Creates a single-line text field.
     pub fn text(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Text)
+    }
+
+    /// Creates a single-line field for a list or a formula. Typing adds to its initial value instead of replacing it.
+    pub fn list(name: impl Into<String>, label: impl Into<String>) -> Self {
+        Self::line(name, label, LineKind::List)
     }
 
     /// Creates a single-line field that masks its text, e.g. for a password.
@@ -168,6 +188,7 @@ impl Field {
     pub fn value(mut self, value: &str) -> Self {
         self.set(value);
         self.mark_saved();
+        self.is_selected = !value.is_empty() && !matches!(self.input, Input::Line(LineKind::List, _));
         self
     }
 
@@ -175,7 +196,39 @@ impl Field {
     #[must_use]
     pub fn date_value(self, ms: Option<i64>, zone: &TimeZone) -> Self {
         let typed = ms.map(|ms| format_date_input(ms, zone)).unwrap_or_default();
-        self.value(&typed)
+        self.value(&typed).current_date(ms)
+    }
+
+    /// Sets the date that applies now. If the user types another, the form shows both.
+    #[must_use]
+    pub fn current_date(mut self, ms: Option<i64>) -> Self {
+        self.current_date = ms;
+        self
+    }
+
+    /// Shows the field only while `condition` holds. A hidden field keeps its text, and is not validated.
+    #[must_use]
+    pub fn shown_if(mut self, condition: impl Fn(&Form) -> bool + 'static) -> Self {
+        self.condition = Some(Box::new(condition));
+        self
+    }
+
+    /// Sets a function that says what the typed value will do. Its text replaces the hint.
+    #[must_use]
+    pub fn explain(mut self, explanation: impl Fn(&str, &RenderContext) -> Option<String> + 'static) -> Self {
+        self.explanation = Some(Box::new(explanation));
+        self
+    }
+
+    /// Says what saving the typed value will change.
+    pub(super) fn effect(&self, ctx: &RenderContext) -> Option<String> {
+        if let Some(explanation) = &self.explanation {
+            return explanation(&self.trimmed_value(), ctx);
+        }
+        let before = self.current_date?;
+        let after = self.parsed_date(ctx).filter(|after| *after != before)?;
+        let direction = if after < before { "EARLIER" } else { "later" };
+        Some(format!("{} {direction} than {}", text::span(after.abs_diff(before) / 1_000), ctx.time(before)))
     }
 
     /// Sets the minimum height of a multi-line field.
@@ -196,6 +249,7 @@ impl Field {
 
     /// Replaces the value and clears the error.
     pub(super) fn set(&mut self, value: &str) {
+        self.is_selected = false;
         match &mut self.input {
             Input::Line(_, line) => line.set(value),
             Input::Body(editor) => editor.set_text(value),
@@ -257,7 +311,11 @@ impl Field {
         match &mut self.input {
             Input::Line(_, line) => {
                 let before = line.text().to_owned();
+                if self.is_selected && Chord::of(&key).is_character() {
+                    line.set("");
+                }
                 let outcome = line.key(key);
+                self.is_selected &= outcome != Outcome::Changed;
                 if line.text() != before {
                     self.error = None;
                 }
@@ -304,6 +362,9 @@ impl Field {
     }
 
     pub(super) fn paste(&mut self, pasted: &str) {
+        if self.is_selected && matches!(self.input, Input::Line(..)) {
+            self.set("");
+        }
         match &mut self.input {
             Input::Line(LineKind::Paths, line) => {
                 line.paste(&pasted.lines().collect::<Vec<_>>().join(" "));

@@ -88,10 +88,33 @@ impl Form {
         Self::new(fields)
     }
 
+    /// Creates a form that shows `main`, and a toggle that shows `more`.
+    pub fn folded(main: Vec<Field>, more: Vec<Field>) -> Self {
+        Self::new(main.into_iter().chain([Field::toggle(MORE, "More settings")]).chain(more))
+    }
+
     /// Returns the fields that the "More settings" toggle isn't hiding.
     fn shown(&self) -> &[Field] {
         let is_fold = |field: &Field| field.name == MORE && matches!(field.input, Input::Toggle(false));
         self.fields.iter().position(is_fold).map_or(&self.fields[..], |at| &self.fields[..=at])
+    }
+
+    /// Returns true if the field's condition holds, or if it has none.
+    fn applies(&self, field: &Field) -> bool {
+        field.condition.as_ref().is_none_or(|condition| condition(self))
+    }
+
+    /// Returns the indexes of the fields that can get the focus.
+    fn stops(&self) -> impl DoubleEndedIterator<Item = usize> {
+        self.shown().iter().enumerate().filter(|(_, field)| self.applies(field)).map(|(at, _)| at)
+    }
+
+    fn next_stop(&self) -> Option<usize> {
+        self.stops().find(|at| *at > self.focused)
+    }
+
+    fn previous_stop(&self) -> Option<usize> {
+        self.stops().rfind(|at| *at < self.focused)
     }
 
     /// Focuses a field. If the field is hidden, turns on "More settings" to reveal it.
@@ -180,6 +203,11 @@ impl Form {
         self.fields.iter().any(|field| field.is_dirty() && field.name != MORE)
     }
 
+    /// Returns true if the named field differs from its initial or last saved value.
+    pub fn is_edited(&self, name: &str) -> bool {
+        self.field(name).is_dirty()
+    }
+
     /// Marks the current values as saved, and clears the busy state.
     pub fn mark_saved(&mut self) {
         self.busy = false;
@@ -218,8 +246,9 @@ impl Form {
     ///
     /// Dates are parsed with the time zone and current time of `ctx`.
     pub fn check(&mut self, ctx: &RenderContext) -> Result<(), Invalid> {
-        let invalid: Vec<usize> =
-            self.fields.iter_mut().enumerate().filter_map(|(at, field)| (!field.validate(ctx)).then_some(at)).collect();
+        let invalid: Vec<usize> = (0..self.fields.len())
+            .filter(|at| self.applies(&self.fields[*at]) && !self.fields[*at].validate(ctx))
+            .collect();
         let Some(first) = invalid.first() else { return Ok(()) };
         self.focus_at(*first);
         Err(Invalid { field: self.fields[*first].name.clone() })
@@ -250,22 +279,19 @@ impl Form {
         self.wakes_at.get()
     }
 
-    /// Moves the focus by the given number of fields, stopping at the first and last field.
-    fn move_by(&mut self, fields: isize) -> Outcome {
-        let last = self.shown().len().saturating_sub(1);
-        let before = self.focused;
-        self.focused = before.saturating_add_signed(fields).min(last);
-        if self.focused == before { Outcome::Ignored } else { Outcome::Changed }
+    fn move_to(&mut self, stop: Option<usize>) -> Outcome {
+        let Some(stop) = stop else { return Outcome::Ignored };
+        self.focused = stop;
+        Outcome::Changed
     }
 }
 
 impl Part for Form {
     /// Handles an action of the `FORM` group. The screen must handle [`crate::action::SEND`] itself.
     fn act(&mut self, action: &Action) -> bool {
-        let count = self.shown().len().max(1);
         match *action {
-            NEXT_FIELD => self.focused = (self.focused + 1) % count,
-            PREVIOUS_FIELD => self.focused = (self.focused + count - 1) % count,
+            NEXT_FIELD => self.focused = self.next_stop().unwrap_or(0),
+            PREVIOUS_FIELD => self.focused = self.previous_stop().or_else(|| self.stops().next_back()).unwrap_or(0),
             _ => match self.fields.get_mut(self.focused).map(|field| &mut field.input) {
                 Some(Input::Body(editor)) => return editor.act(action),
                 _ => return false,
@@ -283,12 +309,11 @@ impl Part for Form {
     /// field, Enter inserts a newline. Esc returns [`Outcome::Left`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
         let Some(field) = self.fields.get_mut(self.focused) else { return Outcome::Ignored };
-        let one_line = !matches!(field.input, Input::Body(_));
         match (field.key(key), key.code) {
             (Outcome::Chosen, _) if field.name == MORE && matches!(field.input, Input::Toggle(false)) => field.step(1),
-            (Outcome::Chosen, _) if self.focused + 1 < self.shown().len() => self.move_by(1),
-            (Outcome::Ignored, KeyCode::Down) if one_line => self.move_by(1),
-            (Outcome::Ignored, KeyCode::Up) if one_line => self.move_by(-1),
+            (Outcome::Chosen, _) if self.next_stop().is_some() => self.move_to(self.next_stop()),
+            (Outcome::Ignored, KeyCode::Down) if key.modifiers.is_empty() => self.move_to(self.next_stop()),
+            (Outcome::Ignored, KeyCode::Up) if key.modifiers.is_empty() => self.move_to(self.previous_stop()),
             (outcome, _) => outcome,
         }
     }
@@ -327,8 +352,8 @@ impl Part for Form {
                 }
                 Outcome::Changed
             }
-            MouseEventKind::ScrollDown if editor_outcome.is_none() => self.move_by(1),
-            MouseEventKind::ScrollUp if editor_outcome.is_none() => self.move_by(-1),
+            MouseEventKind::ScrollDown if editor_outcome.is_none() => self.move_to(self.next_stop()),
+            MouseEventKind::ScrollUp if editor_outcome.is_none() => self.move_to(self.previous_stop()),
             _ => editor_outcome.unwrap_or(Outcome::Ignored),
         }
     }

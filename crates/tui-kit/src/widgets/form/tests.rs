@@ -256,3 +256,30 @@ fn past_date_field_picks_most_recent_weekday() {
     form.set("sent", "fri 17:00");
     assert!(render_form(&form, 80, 24).contains("Fri 20 Nov 17:00"));
 }
+
+#[test]
+fn typing_replaces_an_untouched_value() {
+    for (keys, expected) in
+        [("2 5", "25"), ("end 5", "105"), ("backspace 5", "15"), ("down up 5", "5"), ("2 down up 5", "25")]
+    {
+        let mut form = form();
+        form.focus("points");
+        for key in keys.split(' ') {
+            form.key(key.parse::<Chord>().unwrap().event());
+        }
+        assert_eq!(form.text("points"), expected, "{keys}");
+    }
+}
+
+#[test]
+fn hidden_field_is_skipped_and_not_checked() {
+    let mut form = Form::new([
+        Field::toggle("on", "On"),
+        Field::text("why", "Why").required().shown_if(|form| form.toggle("on")),
+        Field::text("last", "Last"),
+    ]);
+    form.act(&NEXT_FIELD);
+    assert_eq!((form.check(&ctx(false)), form.focused()), (Ok(()), "last"));
+    form.set("on", "true");
+    assert_eq!(form.check(&ctx(false)).unwrap_err().field, "why");
+}

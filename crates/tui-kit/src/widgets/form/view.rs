@@ -124,7 +124,7 @@ impl Form {
         let columns = self.columns(area, canvas.ctx);
         let blocks = self.blocks(area, columns, canvas.ctx);
         let viewport = Viewport { first: self.scroll(&blocks, area.height.into()), area, columns };
-        for (index, block) in blocks.iter().enumerate() {
+        for (index, block) in blocks.iter().enumerate().filter(|(_, block)| block.input_rows > 0) {
             self.view_block(index, block, &viewport, canvas, focused && index == self.focused);
         }
         viewport.view_scroll_arrows(blocks.last().map_or(0, Block::end), canvas);
@@ -167,8 +167,11 @@ impl Form {
             .find(|blocks| total(blocks) <= height)
             .unwrap_or_else(|| self.stack_blocks(Spacing::Tight, height, columns, ctx));
         let spare = height.saturating_sub(total(&blocks));
-        let body_index = self.shown().iter().position(|field| matches!(field.input, Input::Body(_)));
-        if let Some(body_index) = body_index {
+        let body_index =
+            self.shown().iter().position(|field| matches!(field.input, Input::Body(_)) && self.applies(field));
+        // If fields come and go below it, stretching would move the field that the user types in.
+        let is_steady = |at: &usize| self.shown()[*at..].iter().all(|field| field.condition.is_none());
+        if let Some(body_index) = body_index.filter(is_steady) {
             blocks[body_index].input_rows += spare;
             blocks[body_index + 1..].iter_mut().for_each(|block| block.top += spare);
         }
@@ -179,6 +182,11 @@ impl Form {
         let mut top = 0;
         let mut blocks = Vec::with_capacity(self.fields.len());
         for (index, field) in self.shown().iter().enumerate() {
+            if !self.applies(field) {
+                let top = blocks.last().map_or(0, Block::end);
+                blocks.push(Block { top, label_rows: 0, input_rows: 0, notes: Vec::new() });
+                continue;
+            }
             let with_hint = spacing != Spacing::Tight || index == self.focused;
             let block = block(field, top, height, columns, with_hint, ctx);
             top = block.end() + usize::from(spacing == Spacing::Loose);
@@ -233,6 +241,10 @@ impl Form {
                 let underlined = Rect { width, height: 1, ..area };
                 line.view("", underlined, canvas, focused);
                 canvas.style(underlined, Style::new().add_modifier(Modifier::UNDERLINED));
+                if focused && field.is_selected {
+                    let width = u16::try_from(text::width(line.text())).unwrap_or(width).min(width);
+                    canvas.style(Rect { width, ..underlined }, canvas.ctx.theme.selected);
+                }
                 self.view_date_preview(field, area, canvas);
             }
             Input::Body(editor) => {
@@ -296,10 +308,11 @@ fn block(field: &Field, top: usize, height: usize, columns: Columns, with_hint: 
 fn notes(field: &Field, width: u16, with_hint: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let dim = ctx.theme.dim;
     let preview = field.parsed_date(ctx).map(|ms| date_preview(ms, ctx)).filter(|note| !fits_beside(note, width));
-    let (note, style) = match (&field.error, &preview) {
+    let (note, style) = match (&field.error, field.effect(ctx)) {
         (Some(error), _) => (format!("{} {error}", ctx.glyphs.failed), ctx.theme.bad),
-        (None, None) if with_hint && !field.hint.is_empty() => (field.hint.clone(), dim),
-        (None, _) => (String::new(), dim),
+        (None, Some(effect)) => (effect, ctx.theme.warn),
+        (None, None) if with_hint && preview.is_none() && !field.hint.is_empty() => (field.hint.clone(), dim),
+        (None, None) => (String::new(), dim),
     };
     let lines = |note: String, style| {
         let wrapped = if note.is_empty() { Vec::new() } else { text::wrap(&note, width.into()) };

@@ -2,10 +2,11 @@
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_proto::v1::{self, ItemKind};
-use lectern_tui_kit::action::Action;
-use lectern_tui_kit::widgets::editor::Editor;
-use lectern_tui_kit::widgets::line::LineInput;
-use lectern_tui_kit::widgets::{Outcome, Part};
+
+use crate::action::Action;
+use crate::widgets::editor::Editor;
+use crate::widgets::line::LineInput;
+use crate::widgets::{Outcome, Part};
 
 /// The maximum size of an essay answer that the cluster accepts.
 const MAX_ESSAY_BYTES: usize = 20_000;

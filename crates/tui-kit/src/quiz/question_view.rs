@@ -1,15 +1,15 @@
 //! Draws a question and its answer. Used by both quizzes and practice.
 
-use lectern_cli::quiz::non_numeric_warning;
+use lectern_cli::quiz::{describe_result, non_numeric_warning};
 use lectern_proto::v1::{self, ItemKind};
-use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::line::LineInput;
-use lectern_tui_kit::widgets::markdown;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::sheet::is_typed;
+use super::is_typed;
+use crate::render_context::{Canvas, RenderContext};
+use crate::text;
+use crate::widgets::line::LineInput;
+use crate::widgets::markdown;
 
 /// The minimum height for drawing a question with a frame and blank separator rows.
 pub(super) const MIN_FRAMED_HEIGHT: u16 = 10;
@@ -35,7 +35,29 @@ pub struct QuestionView<'a> {
     pub result: Option<(Vec<String>, bool)>,
 }
 
-impl QuestionView<'_> {
+impl<'a> QuestionView<'a> {
+    /// Shows one of a quiz's `count` questions, with its own answer and result.
+    pub fn in_quiz(question: &'a v1::Question, count: usize) -> Self {
+        let points = lectern_cli::text::with_points(question.points);
+        Self {
+            title: format!("Question {} of {count}", question.number),
+            question,
+            answer: question.answer.as_ref(),
+            cursor: 0,
+            instruction: format!("{points}, {}", instruction_for(question.kind())),
+            input: None,
+            result: question
+                .result
+                .as_ref()
+                .map(|result| (describe_result(result, &question.options, true), result.right)),
+        }
+    }
+
+    /// Returns the question as lines, for a preview.
+    pub fn preview(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        self.lines(Rect { width, ..Rect::ZERO }, true, ctx).0
+    }
+
     /// Draws the question, scrolling down far enough to keep the option under the cursor visible.
     ///
     /// With the cursor on the first option, the question is drawn from the top. With the cursor on the last option, the
@@ -138,8 +160,8 @@ pub fn instruction_for(kind: ItemKind) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use lectern_tui_kit::testkit::render;
-    use lectern_tui_kit::theme::ThemeName;
+    use crate::testkit::render;
+    use crate::theme::ThemeName;
 
     use super::*;
 
