@@ -136,3 +136,31 @@ fn pasting_into_feedback_does_not_trigger_shortcuts() {
     terminal.keys("ctrl-s");
     await_score(&class, "50");
 }
+
+#[test]
+fn quiz_built_in_forms_scores_as_in_its_trial() {
+    let class = class(1);
+    let mut terminal = launch(&class).start();
+    for (shown, typed, keys) in [
+        (READY, ":new quiz", "enter"),
+        ("The questions come next", "Pi", "ctrl-s"),
+        ("+ write a question", "", "enter"),
+        ("New question", "Roughly?", "tab right right tab 3 tab 0 . 2 tab tab 4 ctrl-s"),
+        ("try as student", "", "t"),
+        ("trial: nothing is saved", "3,14", "ctrl-s"),
+        ("4 of 4 points", "", "esc"),
+        ("Not published", "", "p y"),
+    ] {
+        terminal.wait_for(shown);
+        terminal.type_text(typed);
+        terminal.keys(keys);
+    }
+    terminal.wait_for("Published:");
+    let trial = class.instructor.run(&["quiz", "try", "cs101/pi", "--answer", "1=3,14"]).json();
+    class.student.run(&["quiz", "start", "cs101/pi"]).ok();
+    class.student.run(&["quiz", "answer", "cs101/pi", "1", "3,14"]).ok();
+    class.student.run(&["quiz", "finish", "cs101/pi", "--yes"]).ok();
+    let results = class.instructor.run(&["quiz", "results", "cs101/pi"]).json();
+    assert_eq!(results["attempts"].as_array().map(Vec::len), Some(1));
+    assert_eq!([&trial["score"], &results["attempts"][0]["score"]], ["4", "4"]);
+}

@@ -7,19 +7,23 @@
 //! these parts to `lectern_tui_kit`.
 
 mod actions;
+mod builder;
 mod cli;
 mod commands;
 mod diff;
 mod effects;
 mod end_of_term;
 mod grade_drafts;
+mod meeting;
 mod model;
 mod places;
 mod private_files;
 mod program;
+mod rehearsal;
 mod retry;
 mod rule_change;
 mod screens;
+mod tasks;
 #[cfg(test)]
 mod tests;
 

@@ -2,7 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::place::Place;
+use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
@@ -37,10 +37,10 @@ use crate::screens::topics::Topics;
 use crate::screens::waiting::WorkToGrade;
 use crate::screens::{assignment_form, people, words};
 
-const ASSIGNMENT: &str = "assignment";
-const COURSE: &str = "course";
+pub const ASSIGNMENT: &str = "assignment";
+pub const QUIZ: &str = "quiz";
 const MATERIAL: &str = "material";
-const STUDENT: &str = "student";
+pub const STUDENT: &str = "student";
 const PERSON: &str = "person";
 const TAB: &str = "tab";
 const PAGE: &str = "page";
@@ -80,29 +80,37 @@ const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("Outages", "server down", |course, cx| cx.push(screen_of(Outages { course }))),
 ];
 
-/// Starts loading the people and materials of the current courses.
+/// Starts loading the people, materials, assignments and groups of the current courses.
 pub fn load(cx: &mut Cx<'_>) {
     let rows = cx.model.cache.home.as_ref().map(|home| courses::rows(home, false)).unwrap_or_default();
     for course in rows.iter().filter_map(CourseRow::course).take(MAX_COURSES) {
         cx.run(Effect::Read(Read::Directory(course.slug.clone())));
+        cx.run(Effect::Read(Read::Agenda(course.slug.clone())));
+        cx.run(Effect::Read(Read::Policy(course.slug.clone())));
     }
 }
 
 /// Returns an assignment's task, for the finder's preview.
 pub fn preview(model: &Model, place: &Place) -> Option<String> {
-    let (course, slug) = place.name.split_once('/').filter(|_| place.kind == ASSIGNMENT)?;
-    let assignment = model.cache.assignments.get(course)?.iter().find(|it| it.slug == slug)?;
-    Some(assignment.settings.as_ref()?.description.clone())
+    Some(assignment_of(place, model)?.settings.as_ref()?.description.clone())
+}
+
+/// Returns the assignment that a place stands for.
+pub fn assignment_of<'m>(place: &Place, model: &'m Model) -> Option<&'m v1::Assignment> {
+    let (course, slug) = place.split();
+    model.cache.assignments.get(course)?.iter().find(|it| place.kind == ASSIGNMENT && it.slug == slug)
 }
 
 fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
     let (title, points) = assignment.settings.as_ref().map_or(("", 0), |it| (&*it.title, it.points_possible));
     let counts = assignment.counts.unwrap_or_default();
-    Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT).with_facts(vec![
-        lectern_cli::text::with_points(points),
-        format!("{} of {} submitted", counts.submitted, counts.students),
-        format!("{} to grade", counts.needs_grading),
-    ])
+    Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT)
+        .with_tag(QUIZ, lectern_cli::quiz::is_quiz(assignment))
+        .with_facts(vec![
+            lectern_cli::text::with_points(points),
+            format!("{} of {} submitted", counts.submitted, counts.students),
+            format!("{} to grade", counts.needs_grading),
+        ])
 }
 
 fn person_place(course: &str, member: &v1::Enrollment) -> Place {
@@ -147,7 +155,7 @@ pub fn all(model: &Model) -> Vec<Place> {
 
 /// Opens the screen for a destination.
 pub fn visit(place: &Place, cx: &mut Cx<'_>) {
-    let (course, rest) = place.name.split_once('/').unwrap_or((&place.name, ""));
+    let (course, rest) = place.split();
     match (place.kind, &*place.name) {
         (ASSIGNMENT, _) => {
             Instructor::open_assignment(cx, course, rest);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::Scope;
-use lectern_tui_kit::place::Place;
+use lectern_tui_kit::place::{Place, Task};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{self, Tone, Unsaved};
@@ -93,6 +93,9 @@ impl Program for Instructor {
                 cx.model.cache.people.insert(course.clone(), directory.people);
                 cx.model.cache.materials.insert(course, directory.materials);
             }
+            Message::Agenda(course, Ok(agenda)) if cx.model.account.signed_in => {
+                cx.model.cache.assignments.insert(course, agenda.assignments);
+            }
             Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
             Message::Marks(work_ref, Ok(answer)) => cx.model.grading.update_marks(&work_ref, &answer),
             Message::Rubric(hw, Ok(rubric)) => cx.model.grading.set_rubric(&hw, rubric),
@@ -137,6 +140,10 @@ impl Program for Instructor {
             (0, unpersisted, ..) => Some(Unsaved::Typed(comments(unpersisted))),
             (unpersisted, ..) => Some(Unsaved::Typed(grades(unpersisted))),
         }
+    }
+
+    fn tasks(model: &Model) -> &'static [Task<Self>] {
+        if model.account.signed_in { crate::tasks::TASKS } else { &[] }
     }
 
     fn places(model: &Model) -> Vec<Place> {

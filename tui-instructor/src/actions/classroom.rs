@@ -15,9 +15,12 @@ pub const SUBMIT_FOR_STUDENT: Action =
 pub const ATTENDANCE: Action = Action::new(
     "attendance",
     &["H"],
-    "attendance",
-    "Take attendance, or check off a lab, for the assignment's points.",
+    "check off",
+    "Mark who was present or done, for the selected assignment's points.",
 );
+/// Takes attendance for today's meeting, and creates the meeting if needed.
+pub const MEETING: Action =
+    Action::new("meeting", &["M"], "today's meeting", "Take attendance for today's class. This creates its meeting.");
 /// Marks the selected student as present, which gives full points.
 pub const PRESENT: Action =
     Action::new("present", &["y"], "present", "Give the student all points, and go to the next.").in_bar();

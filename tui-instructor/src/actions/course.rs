@@ -3,8 +3,8 @@
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 use lectern_tui_kit::shared::{discussion, search};
 
-use super::classroom::{ATTENDANCE, BY_SECTION, LIVE_QUIZ};
-use super::{ADD, BANK, DELETE, DUPLICATE, EDIT, LATE_RULES, MOVE_DATES, QUIZ, SELECT_ROW, TOPICS};
+use super::classroom::{ATTENDANCE, BY_SECTION, LIVE_QUIZ, MEETING};
+use super::{ADD, ADD_QUIZ, BANK, BUILD, DELETE, DUPLICATE, EDIT, LATE_RULES, MOVE_DATES, QUIZ, SELECT_ROW, TOPICS};
 
 /// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
 pub const SECTIONS: [Action; 8] = [
@@ -103,8 +103,8 @@ const ASSIGNMENTS: Group = Group {
     name: "assignments",
     title: "Assignments",
     actions: &[
-        ADD, EDIT, DUPLICATE, PUBLISH, SELECT_ROW, MOVE_DATES, DELETE, BANK, TOPICS, QUIZ, LIVE_QUIZ, ATTENDANCE,
-        OVERRIDES, ADMISSIONS, LATE_RULES,
+        ADD, EDIT, BUILD, ADD_QUIZ, DUPLICATE, PUBLISH, SELECT_ROW, MOVE_DATES, DELETE, BANK, TOPICS, QUIZ, LIVE_QUIZ,
+        MEETING, ATTENDANCE, OVERRIDES, ADMISSIONS, LATE_RULES,
     ],
 };
 const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };

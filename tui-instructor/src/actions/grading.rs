@@ -3,7 +3,9 @@
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, ROWS, Scope};
 
 use super::classroom::{BY_SECTION, SUBMIT_FOR_STUDENT};
-use super::{ADD, DELETE, EDIT, FETCH_WORK, OVERRIDE, RERUN, RESULTS, SELECT_ROW, SIMILAR, STUDENT_PAGE};
+use super::{
+    ADD, BUILD, DELETE, EDIT, EDIT_TOML, FETCH_WORK, OVERRIDE, RERUN, RESULTS, SELECT_ROW, SIMILAR, STUDENT_PAGE,
+};
 
 /// Toggles between showing only ungraded work and showing all students.
 pub const UNGRADED: Action =
@@ -33,7 +35,7 @@ pub const TESTS: Action =
 pub const STOP_TESTS: Action =
     Action::new("stop", &["s"], "stop", "Stop the tests and hide their results, or start them again.").in_bar();
 const CHECKER: Group =
-    Group { name: "checker", title: "Automatic tests", actions: &[RESULTS, RERUN, EDIT, STOP_TESTS, DELETE] };
+    Group { name: "checker", title: "Automatic tests", actions: &[RESULTS, RERUN, ADD, EDIT, STOP_TESTS, DELETE] };
 /// Key bindings for an assignment's automatic tests.
 pub const CHECKER_SCOPE: Scope =
     Scope { name: "checker", title: "Automatic tests", groups: &[&CHECKER, &READER_MOVES] };
@@ -56,6 +58,7 @@ const QUEUE: Group = Group {
         POST_ONE,
         OVERRIDE,
         EDIT_ASSIGNMENT,
+        BUILD,
         RUBRIC,
         TESTS,
         SIMILAR,
@@ -69,7 +72,7 @@ const QUEUE: Group = Group {
 /// Key bindings for an assignment's list of submissions.
 pub const QUEUE_SCOPE: Scope = Scope { name: "queue", title: "Submissions", groups: &[&QUEUE, &BY_SECTION, &LIST] };
 
-const RUBRIC_GROUP: Group = Group { name: "rubric", title: "Rubric", actions: &[EDIT, DELETE] };
+const RUBRIC_GROUP: Group = Group { name: "rubric", title: "Rubric", actions: &[EDIT, DELETE, EDIT_TOML] };
 /// Key bindings for an assignment's rubric.
 pub const RUBRIC_SCOPE: Scope = Scope { name: "rubric", title: "Rubric", groups: &[&RUBRIC_GROUP, &READER_MOVES] };
 
@@ -106,14 +109,21 @@ pub const FEEDBACK: Action =
 /// Selects the next rubric criterion.
 pub const NEXT_CRITERION: Action = Action::new(
     "next-criterion",
-    &["c"],
+    &["c", "]"],
     "criterion",
     "Select the next criterion of the rubric. Digits select its levels, 0 selects none, and # starts a score in points.",
 )
 .in_bar();
 /// Selects the previous rubric criterion.
 pub const PREVIOUS_CRITERION: Action =
-    Action::new("previous-criterion", &["x"], "previous criterion", "Select the previous criterion.");
+    Action::new("previous-criterion", &["["], "previous criterion", "Select the previous criterion.");
+/// Moves the focus between the submission and the rubric.
+pub const SWITCH_PANEL: Action = Action::new(
+    "switch-panel",
+    &["left", "right"],
+    "other panel",
+    "Go to the submission or to the rubric. Up and down move there.",
+);
 /// Starts a comment on the selected criterion or line.
 pub const COMMENT: Action =
     Action::new("comment", &["m"], "comment", "Write a comment on the selected criterion or line; Esc ends it.");
@@ -210,6 +220,7 @@ const GRADING: Group = Group {
         STUDENTS,
         NEXT_UNGRADED,
         PREVIOUS_CRITERION,
+        SWITCH_PANEL,
         COMMENT,
         SELECT_LINE,
         SAVED_COMMENTS,

@@ -40,8 +40,8 @@ pub const DELETE_COURSE: Action = Action::new(
 /// Signs out on this device.
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this device.");
 
-/// Opens the calendar. The key is `D`, because this program uses `c` for rubric criteria.
-pub const CALENDAR: Action = Action { keys: &["D"], ..calendar::CALENDAR };
+/// Opens the calendar.
+pub const CALENDAR: Action = Action { keys: &["c", "D"], ..calendar::CALENDAR };
 
 const HOME: Group = Group {
     name: "home",

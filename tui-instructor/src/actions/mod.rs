@@ -15,10 +15,13 @@ mod people;
 mod quizzes;
 mod requests;
 
-use lectern_tui_kit::action::{Action, EDITING, FORM, Group, READER_MOVES, ROWS, Scope};
+use lectern_tui_kit::action::{
+    Action, EDITING, FORM, Group, NEXT_FIELD, PREVIOUS_FIELD, READER_MOVES, ROWS, SEND, Scope,
+};
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
+pub use crate::builder::actions::*;
 pub use checks::*;
 pub use classroom::*;
 pub use course::*;
@@ -42,11 +45,14 @@ pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete the s
 pub const PICK_FILE: Action =
     Action::new("pick", &["ctrl-o"], "choose file", "Choose a file on this computer.").in_bar().in_text();
 const PICK_FILE_GROUP: Group = Group { name: "picks", title: "Files", actions: &[PICK_FILE] };
+/// Saves a form.
+pub const SAVE_FORM: Action = Action { label: "save", help: "Save the form.", ..SEND };
+const SAVING: Group = Group { actions: &[SAVE_FORM, NEXT_FIELD, PREVIOUS_FIELD], ..FORM };
 /// Key bindings for forms.
-pub const FORM_SCOPE: Scope = Scope { name: "form", title: "Forms", groups: &[&FORM, &EDITING] };
+pub const FORM_SCOPE: Scope = Scope { name: "form", title: "Forms", groups: &[&SAVING, &EDITING] };
 /// Key bindings for forms that have a file field.
 pub const FILE_FORM_SCOPE: Scope =
-    Scope { name: "file-form", title: "Forms with a file", groups: &[&FORM, &PICK_FILE_GROUP, &EDITING] };
+    Scope { name: "file-form", title: "Forms with a file", groups: &[&SAVING, &PICK_FILE_GROUP, &EDITING] };
 
 /// Key bindings for the file picker.
 pub const PICKER_SCOPE: Scope = Scope { name: "picker", title: "Choosing a file", groups: &[&PICKER] };
@@ -76,6 +82,9 @@ pub const SCOPES: &[Scope] = &[
     TERMS_SCOPE,
     WAITING_SCOPE,
     ASSIGNMENTS_SCOPE,
+    BUILDER_SCOPE,
+    PICK_QUESTIONS_SCOPE,
+    crate::rehearsal::REHEARSAL_SCOPE,
     OVERRIDES_SCOPE,
     LATE_RULES_SCOPE,
     BALANCES_SCOPE,

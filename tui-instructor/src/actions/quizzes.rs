@@ -3,7 +3,7 @@
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
 use super::classroom::{BY_SECTION, LIVE_QUIZ};
-use super::{ADD, EDIT};
+use super::{ADD, ADD_TOML, EDIT, EDIT_TOML};
 
 /// Opens the question bank.
 pub const BANK: Action =
@@ -34,7 +34,7 @@ pub const SELECT_QUESTION: Action =
     Action::new("mark", &["space", "m"], "select", "Select the question for a new quiz, or unselect it.").in_bar();
 /// Creates a quiz from the selected questions.
 pub const NEW_QUIZ: Action =
-    Action::new("new-quiz", &["z"], "new quiz", "Make a quiz of the selected questions.").in_bar();
+    Action::new("new-quiz", &["z"], "new quiz", "Make a quiz, with the selected questions if there are any.").in_bar();
 /// Imports questions from a QTI or GIFT file, after a preview.
 pub const IMPORT_ITEMS: Action = Action::new(
     "import",
@@ -45,7 +45,20 @@ pub const IMPORT_ITEMS: Action = Action::new(
 const BANK_ITEMS: Group = Group {
     name: "items",
     title: "Question bank",
-    actions: &[ADD, EDIT, SELECT_QUESTION, NEW_QUIZ, ARCHIVE, RELEASE, ARCHIVED, DRAFTS, APPROVE, IMPORT_ITEMS],
+    actions: &[
+        ADD,
+        EDIT,
+        SELECT_QUESTION,
+        NEW_QUIZ,
+        ARCHIVE,
+        RELEASE,
+        ARCHIVED,
+        DRAFTS,
+        APPROVE,
+        IMPORT_ITEMS,
+        ADD_TOML,
+        EDIT_TOML,
+    ],
 };
 /// Key bindings for the question bank.
 pub const BANK_SCOPE: Scope = Scope { name: "bank", title: "Question bank", groups: &[&BANK_ITEMS, &LIST] };
@@ -55,7 +68,10 @@ pub const SWITCH_RESULTS: Action = Action::new("switch", &["tab"], "attempts", "
 /// Changes how the selected question is scored in all attempts.
 pub const REGRADE_ITEM: Action =
     Action::new("regrade", &["r"], "regrade", "Change how the selected question is scored in all attempts.").in_bar();
-const QUIZ_RESULTS: Group =
-    Group { name: "results", title: "Results of a quiz", actions: &[SWITCH_RESULTS, EDIT, REGRADE_ITEM, LIVE_QUIZ] };
+const QUIZ_RESULTS: Group = Group {
+    name: "results",
+    title: "Results of a quiz",
+    actions: &[SWITCH_RESULTS, EDIT, REGRADE_ITEM, LIVE_QUIZ, EDIT_TOML],
+};
 /// Key bindings for a quiz's results.
 pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ_RESULTS, &BY_SECTION, &LIST] };

@@ -87,13 +87,13 @@ pub struct SettingsArgs {
     #[arg(long, value_parser = format::parse_points)]
     pub points: Option<i64>,
     /// When it opens: `2026-10-01 08:00`, `+1d`, or `none`.
-    #[arg(long)]
+    #[arg(long = "opens", alias = "unlock", value_name = "OPENS")]
     pub unlock: Option<String>,
     /// When it is due: `fri`, `Jan 19 17:00` or `2026-10-12 23:59`. 23:59 means 23:59:59.
     #[arg(long)]
     pub due: Option<String>,
     /// When it closes. Later work becomes a late-work request.
-    #[arg(long)]
+    #[arg(long = "closes", alias = "lock", value_name = "CLOSES")]
     pub lock: Option<String>,
     /// The deadline for regrade requests; `none` allows them until the course ends.
     #[arg(long)]
@@ -118,13 +118,13 @@ pub struct SettingsArgs {
     #[arg(long)]
     pub max_text_bytes: Option<u64>,
     /// Whether students see a grade as soon as it is set (true), or when you post it (false).
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub post_at_once: Option<bool>,
     /// Whether graders see numbers instead of names until all grades are posted.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub anonymous: Option<bool>,
     /// Whether submitting earns all points, less any late deduction. A grader's score replaces them.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub points_for_submitting: Option<bool>,
     /// The assignment group, such as homework; `none` for no group.
     #[arg(long)]
@@ -142,7 +142,7 @@ pub struct SettingsArgs {
     #[arg(long)]
     pub tutor: Option<CeilingArg>,
     /// Whether students can see the assignment.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub published: Option<bool>,
 }
 

@@ -1,20 +1,20 @@
 //! Arguments of the `attendance` subcommands.
 
 use clap::Subcommand;
-use lectern_cli::args::AssignmentRef;
 use lectern_cli::format;
 
 use super::parse_minutes;
+use crate::meeting::MeetingArg;
 
 /// The `attendance` subcommands. Each meeting is an assignment, usually of the type `none`.
 #[derive(Subcommand, Debug)]
 pub enum AttendanceCommand {
     /// Show a room code. Students who enter it get the assignment's points.
     ///
-    /// Create an assignment for each meeting first: `assignment create cs101/week3 --type none --points 2`.
+    /// With only a course, this creates today's meeting, with the points and the group of the last one.
     Open {
-        /// The assignment, such as `cs101/week3`.
-        assignment: AssignmentRef,
+        /// The assignment, such as `cs101/week3`, or only the course for today's meeting.
+        assignment: MeetingArg,
         /// The section that meets. Students of other sections can check in as its guests.
         #[arg(long, value_name = "NAME")]
         section: Option<String>,
@@ -27,8 +27,8 @@ pub enum AttendanceCommand {
     },
     /// End a room code before it expires, or give 0 points to those who didn't come.
     Close {
-        /// The assignment, such as `cs101/week3`.
-        assignment: AssignmentRef,
+        /// The assignment, such as `cs101/week3`, or only the course for today's meeting.
+        assignment: MeetingArg,
         /// Only this section.
         #[arg(long, value_name = "NAME")]
         section: Option<String>,
@@ -38,8 +38,8 @@ pub enum AttendanceCommand {
     },
     /// Mark students as present, or check off their lab.
     Mark {
-        /// The assignment, such as `cs101/week3`.
-        assignment: AssignmentRef,
+        /// The assignment, such as `cs101/week3`, or only the course for today's meeting.
+        assignment: MeetingArg,
         /// Usernames or ids.
         #[arg(required = true)]
         users: Vec<String>,
@@ -58,8 +58,8 @@ pub enum AttendanceCommand {
     },
     /// List who was present.
     List {
-        /// The assignment, such as `cs101/week3`.
-        assignment: AssignmentRef,
+        /// The assignment, such as `cs101/week3`, or only the course for today's meeting.
+        assignment: MeetingArg,
         /// Only this section and its guests.
         #[arg(long, value_name = "NAME")]
         section: Option<String>,

@@ -16,7 +16,7 @@ pub struct GroupArgs {
     #[arg(long, value_parser = format::parse_percent)]
     pub weight: Option<i64>,
     /// Whether the group is extra credit. A weight of 5 then adds at most 5 %, and the group never lowers a grade.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub bonus: Option<bool>,
     /// How many of the lowest scores to drop.
     #[arg(long)]

@@ -31,13 +31,13 @@ pub struct OverrideArgs {
     #[arg(long, requires = "by", value_delimiter = ',')]
     pub also: Vec<String>,
     /// When the assignment opens: a date, `none` for immediately, or `assignment` for the assignment's own date.
-    #[arg(long)]
+    #[arg(long = "opens", alias = "unlock", value_name = "OPENS")]
     pub unlock: Option<String>,
     /// When the assignment is due.
     #[arg(long)]
     pub due: Option<String>,
     /// When the assignment closes.
-    #[arg(long)]
+    #[arg(long = "closes", alias = "lock", value_name = "CLOSES")]
     pub lock: Option<String>,
     /// Extra attempts.
     #[arg(long)]
@@ -50,10 +50,10 @@ pub struct OverrideArgs {
     #[arg(long, value_parser = lectern_cli::args::duration, conflicts_with = "extra_time")]
     pub add_time: Option<std::time::Duration>,
     /// Whether the student or section is excused. Excused work doesn't count.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub excused: Option<bool>,
     /// Whether to waive the assignment's prerequisite.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub admitted: Option<bool>,
 }
 

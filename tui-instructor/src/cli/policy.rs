@@ -23,7 +23,7 @@ pub struct PolicyArgs {
     #[arg(long)]
     pub scheme: Option<String>,
     /// Whether to show course totals in points instead of percentages.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub show_points: Option<bool>,
     /// The deduction per hour or day late, in percent of the points; 0 for none. A started hour or day counts in full.
     #[arg(long, value_parser = format::parse_percent)]

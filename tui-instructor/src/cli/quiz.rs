@@ -76,6 +76,8 @@ pub enum QuizCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
+    /// Take a quiz as a student, even before it is published. Nothing is saved.
+    Try(crate::rehearsal::command::TryArgs),
     /// The subcommands for a running quiz.
     #[command(flatten)]
     Proctor(ProctorCommand),

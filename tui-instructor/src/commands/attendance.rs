@@ -11,7 +11,8 @@ use crate::cli::AttendanceCommand;
 
 pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
     match command {
-        AttendanceCommand::Open { assignment: AssignmentRef { course, assignment }, section, seconds, points } => {
+        AttendanceCommand::Open { assignment, section, seconds, points } => {
+            let AssignmentRef { course, assignment } = assignment.create(session).await?;
             let section = section.unwrap_or_default();
             let request = v1::OpenRoomCodeRequest { course, assignment, section, seconds, score: points };
             let code = session.call(request).await?.code.unwrap_or_default();
@@ -19,20 +20,16 @@ pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
                 format!("{}\nStudents run: lectern-student attend {}", describe_code(&code), code.code)
             })
         }
-        AttendanceCommand::Close { assignment: AssignmentRef { course, assignment }, section, absent } => {
+        AttendanceCommand::Close { assignment, section, absent } => {
+            let AssignmentRef { course, assignment } = assignment.name(session).await?;
             let section = section.unwrap_or_default();
             let done =
                 session.call(v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: absent }).await?;
             session.show(json!({"closed": done.closed, "marked_absent": done.marked_absent}), || describe_close(done))
         }
-        AttendanceCommand::Mark {
-            assignment: AssignmentRef { course, assignment },
-            users,
-            points,
-            absent,
-            clear,
-            section,
-        } => {
+        AttendanceCommand::Mark { assignment, users, points, absent, clear, section } => {
+            let AssignmentRef { course, assignment } =
+                if clear { assignment.name(session).await? } else { assignment.create(session).await? };
             let presence = match (absent, clear) {
                 (true, _) => Presence::Absent,
                 (_, true) => Presence::Unspecified,
@@ -44,7 +41,7 @@ pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
             session.show(json::list("students", rows.iter().map(row_json).collect()), || table(&rows))
         }
         AttendanceCommand::List { assignment, section } => {
-            let list = fetch(&assignment, &section.unwrap_or_default(), session).await?;
+            let list = fetch(&assignment.name(session).await?, &section.unwrap_or_default(), session).await?;
             let value = json!({
                 "students": list.rows.iter().map(row_json).collect::<Value>(),
                 "codes": list.codes.iter().map(code_json).collect::<Value>(),

@@ -63,7 +63,7 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
     }
 }
 
-pub(super) async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
+pub async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
     let AssignmentRef { course, assignment } = target.clone();
     session.call(v1::GetCheckerRequest { course, assignment }).await
 }

@@ -35,6 +35,11 @@ async fn get(course: &CourseArg, session: &Session) -> Result<v1::GetGradingPoli
     session.call(v1::GetGradingPolicyRequest { course: course.to_string() }).await
 }
 
+/// Returns true if the course's late rule is more than a percentage for each hour or day.
+pub fn has_late_steps(policy: &v1::GradingPolicy) -> bool {
+    policy.late.is_none() && policy.late_rule.as_ref().is_some_and(|rule| !rule.steps.is_empty())
+}
+
 fn apply_args(args: &PolicyArgs, mut policy: v1::GradingPolicy) -> std::result::Result<v1::GradingPolicy, String> {
     // Saturate on overflow, so that the server still rejects the value as too large.
     let percent = |value: i64| u32::try_from(value).unwrap_or(u32::MAX);
@@ -42,6 +47,14 @@ fn apply_args(args: &PolicyArgs, mut policy: v1::GradingPolicy) -> std::result::
         set_scheme(&mut policy, scheme)?;
     }
     policy.show_points = args.show_points.unwrap_or(policy.show_points);
+    let edits_penalty = args.late_percent.is_some() || args.late_floor.is_some() || args.late_every.is_some();
+    // A percentage with its interval is a whole rule, which replaces the steps.
+    let is_whole_rule = args.late_percent.is_some_and(|percent| percent > 0) && args.late_every.is_some();
+    if edits_penalty && !is_whole_rule && has_late_steps(&policy) {
+        return Err(
+            "these options cannot change the steps of this course's late rule; use `late set` or `late clear`".into()
+        );
+    }
     let mut late = policy.late.unwrap_or_default();
     late.deduct = args.late_percent.map_or(late.deduct, percent);
     late.floor = args.late_floor.map_or(late.floor, percent);
@@ -209,6 +222,16 @@ mod tests {
         assert_eq!(format_scheme(&policy), "A=1900 B=750.5 F=0 points");
         set_scheme(&mut policy, "A=90 F=0").unwrap();
         assert_eq!((policy.results.len(), policy.levels.len()), (0, 2));
+    }
+
+    #[test]
+    fn late_options_are_refused_for_a_rule_with_steps() {
+        let rule = v1::LateRule { steps: vec![v1::LateStep::default(); 2], ..Default::default() };
+        let policy = v1::GradingPolicy { late_rule: Some(rule), ..Default::default() };
+        let apply = |args| apply_args(&args, policy.clone());
+        assert!(apply(PolicyArgs { late_percent: Some(0), ..Default::default() }).unwrap_err().contains("late set"));
+        assert!(apply(PolicyArgs { late_floor: Some(8_000), ..Default::default() }).is_err());
+        assert!(apply(PolicyArgs { late_days: Some(2), ..Default::default() }).is_ok());
     }
 
     /// Also checks that a late deduction requires `--late-every`.

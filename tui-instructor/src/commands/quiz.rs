@@ -28,6 +28,7 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
         QuizCommand::Edit { quiz, file, reason, consent } => {
             edit(&quiz, file.as_deref(), reason.reason, consent, session).await
         }
+        QuizCommand::Try(args) => Box::pin(crate::rehearsal::command::run(args, session)).await,
         QuizCommand::Results { quiz, section } => results(&quiz, &section, session).await,
         QuizCommand::Proctor(command) => super::proctoring::run(command, session).await,
         QuizCommand::Attempt { quiz, student, attempt } => {
@@ -159,7 +160,8 @@ async fn update_assignment(
     session.call(request).await.map(drop)
 }
 
-fn set_request(
+/// Builds the request that replaces a quiz's questions and rules.
+pub fn set_request(
     quiz: &AssignmentRef,
     settings: v1::QuizSettings,
     base_revision: u64,

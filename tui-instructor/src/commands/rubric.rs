@@ -55,6 +55,17 @@ fn parse_criteria(file: &Path, text: &str) -> Result<Vec<Criterion>> {
     Ok(criteria)
 }
 
+/// Builds the request that replaces a rubric's criteria.
+pub fn set_request(
+    target: &AssignmentRef,
+    criteria: Vec<Criterion>,
+    base_revision: u64,
+    reason: String,
+) -> v1::SetRubricRequest {
+    let AssignmentRef { course, assignment } = target.clone();
+    v1::SetRubricRequest { course, assignment, criteria, base_revision, reason, lower: false }
+}
+
 async fn set(
     assignment: &AssignmentRef,
     criteria: Vec<Criterion>,
@@ -63,14 +74,7 @@ async fn set(
     consent: ConsentArgs,
     session: &Session,
 ) -> Result<()> {
-    let request = v1::SetRubricRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        criteria,
-        base_revision,
-        reason,
-        lower: false,
-    };
+    let request = set_request(assignment, criteria, base_revision, reason);
     let before = lectern_cli::assignment::get(assignment, session).await?.settings.unwrap_or_default().points_possible;
     let Some(set) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     let found = set.rubric.clone().unwrap_or_default();
@@ -97,7 +101,7 @@ pub fn describe_rubric_change(set: &v1::SetRubricResponse) -> String {
             format!(" {changed} a new score{more}.")
         }
     };
-    format!("{slug} has {} points by its rubric.{changed}", text::points(rubric.points_possible))
+    format!("{slug} has {} by its rubric.{changed}", text::with_points(rubric.points_possible))
 }
 
 /// Runs `grade mark`, which scores the rubric criteria of an attempt. By default, it uses the attempt that counts. Each

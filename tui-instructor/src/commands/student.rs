@@ -62,7 +62,9 @@ impl StudentReport {
         let id = if member.sis_user_id.is_empty() { String::new() } else { format!("id {}", member.sis_user_id) };
         let identity = [username, id, section_of(member), member.email.clone()];
         let standing = [
-            self.total.current.map(|_| format!("Current grade {}", text::current_grade(&self.total))),
+            self.total
+                .current
+                .map(|_| format!("Current grade {} with hidden scores", text::current_grade(&self.total))),
             Some(balances(&self.allowances)).filter(|left| !left.is_empty()).map(|left| format!("{left} left")),
             (member.extra_time_percent > 0).then(|| format!("{} % extra time in quizzes", member.extra_time_percent)),
         ];

@@ -5,6 +5,7 @@ use std::pin::Pin;
 
 use lectern_cli::Session;
 use lectern_cli::bundle::Bundle;
+use lectern_cli::scratch::Scratch;
 use lectern_client::Call;
 use lectern_proto::v1;
 use lectern_sis::Excuse;
@@ -13,6 +14,8 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{call_with_key, check_auth};
 
 use super::{Env, Message, TypedScore, daily};
+use crate::builder::io_tests::{self, IoTest};
+use crate::builder::quiz::add_question;
 use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::duplicate::{self, Copies};
 use crate::commands::whole_course::{self, CopyOptions};
@@ -87,6 +90,15 @@ macro_rules! changes {
                 /// The request. Its upload id is filled in after the upload.
                 request: v1::SetCheckerRequest,
             },
+            /// Sets an assignment's checker to tests that were written in forms.
+            WriteTests {
+                /// All of the assignment's tests.
+                tests: Vec<IoTest>,
+                /// The request. Its upload id is filled in after the upload.
+                request: v1::SetCheckerRequest,
+            },
+            /// Adds a new question to the question bank and to a quiz.
+            AddQuestion(AssignmentRef, v1::ItemContent),
             /// Makes several changes in order, and stops at the first refusal. The list must not be nested.
             Several(Vec<Change>),
             /// Saves a score that was typed into the gradebook.
@@ -185,8 +197,14 @@ macro_rules! changes {
                     Made::SetQuiz(check_auth(made, reply).await?)
                 }
                 Change::SetTests { tests, request } => {
-                    Made::SetTests(set_tests(env, key, tests, request, reply).await?)
+                    let packed = tokio::task::spawn_blocking(move || Bundle::open(&tests)).await;
+                    let bundle = packed.map_err(|error| Failure::local(error.to_string()))??;
+                    Made::SetTests(set_tests(env, key, &bundle, None, request, reply).await?)
                 }
+                Change::WriteTests { tests, request } => {
+                    Made::SetTests(Box::pin(write_tests(env, key, &tests, request, reply)).await?)
+                }
+                Change::AddQuestion(hw, content) => Box::pin(add_question(&hw, content, key, session, reply)).await?,
                 Change::Several(_) => return Err(Failure::local("a list of changes cannot contain another list")),
                 Change::SetScore(typed) => Made::SetGrade(Box::pin(daily::set_score(session, key, typed, reply)).await?),
                 Change::Excuse { hw, users, reason } => {
@@ -241,17 +259,35 @@ fn boxed_call<Q: Call>(
     Box::pin(call_with_key(session, key, request, reply))
 }
 
-/// Packs and uploads tests, and sets them as the assignment's checker. Returns warnings for the instructor.
+async fn write_tests(
+    env: &Env,
+    key: &str,
+    tests: &[IoTest],
+    request: v1::SetCheckerRequest,
+    reply: &Reply<Instructor>,
+) -> Result<Vec<String>, Failure> {
+    let scratch = Scratch::new()?;
+    let bundle = io_tests::pack(tests.iter(), &scratch.path().join("all"))?;
+    let public: Vec<&IoTest> = tests.iter().filter(|test| test.is_public).collect();
+    let public = if public.is_empty() {
+        None
+    } else {
+        Some(io_tests::pack(public.into_iter(), &scratch.path().join("public"))?)
+    };
+    set_tests(env, key, &bundle, public.as_ref(), request, reply).await
+}
+
+/// Uploads tests, and sets them as the assignment's checker. Returns warnings for the instructor.
 async fn set_tests(
     env: &Env,
     key: &str,
-    tests: PathBuf,
+    bundle: &Bundle,
+    public: Option<&Bundle>,
     mut request: v1::SetCheckerRequest,
     reply: &Reply<Instructor>,
 ) -> Result<Vec<String>, Failure> {
-    let packed = tokio::task::spawn_blocking(move || Bundle::open(&tests)).await;
-    let bundle = packed.map_err(|error| Failure::local(error.to_string()))??;
-    let upload_id = env.upload(key, &request.course, None, &[bundle.file()?.path], reply).await?;
+    let files = || Ok([bundle.file()?].into_iter().chain(public.map(Bundle::public_file)).collect());
+    let upload_id = env.upload_files(key, &request.course, files, reply).await?;
     if let Some(settings) = &mut request.settings {
         settings.upload_id = upload_id;
         settings.has_setup = bundle.has_setup;

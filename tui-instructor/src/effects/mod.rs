@@ -318,11 +318,22 @@ impl Env {
         paths: &[PathBuf],
         reply: &Reply<Instructor>,
     ) -> Result<String, Failure> {
+        self.upload_files(key, course, || Ok(folder::collect_attachments(starter, paths)?.0), reply).await
+    }
+
+    /// Like `upload`, for the files that `collect` returns.
+    async fn upload_files(
+        &self,
+        key: &str,
+        course: &str,
+        collect: impl FnOnce() -> lectern_cli::Result<Vec<lectern_client::LocalFile>>,
+        reply: &Reply<Instructor>,
+    ) -> Result<String, Failure> {
         let cached = self.uploaded.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned();
         if let Some(upload) = cached {
             return Ok(upload);
         }
-        let (files, _) = folder::collect_attachments(starter, paths)?;
+        let files = collect()?;
         let on_progress = |progress| reply.send_lossy(Message::Progress(progress));
         let uploaded = lectern_client::upload_files(self.session.client(), course, &files, &on_progress).await;
         let upload = check_auth(uploaded, reply).await?;

@@ -14,6 +14,7 @@ use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::daily::{self, Agenda, Charts, Directory};
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
+use crate::builder::blueprint::Blueprint;
 use crate::commands::checker::{self, RerunStatus};
 use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::fill::{self, FilledExport};
@@ -185,6 +186,10 @@ reads! {
     Assignment(hw: AssignmentRef) => v1::Assignment {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetAssignmentRequest { course, assignment }, reply).await?.assignment.unwrap_or_default()
+    }
+    /// An assignment with its rubric, tests or questions.
+    Blueprint(hw: AssignmentRef) => Box<Blueprint> {
+        Box::new(check_auth(Box::pin(Blueprint::load(&hw, session)).await, reply).await?)
     }
     /// Who was present for an assignment, and its room codes.
     Attendance(hw: AssignmentRef) => v1::ListAttendanceResponse {

@@ -9,13 +9,15 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::course_form::{check_slug, zone_of};
-use super::fields::{Choice, check_number, choice, chosen, number, reason, split_commas, toggle};
+use super::fields::{Choice, check_number, choice, chosen, earlier_date, number, reason, split_commas, toggle};
 use super::form::{FieldError, FormScreen};
 use super::import::one_path;
+use crate::builder::{BuilderScreen, Part};
 use crate::commands::assignment::default_settings;
 use crate::commands::slug_of;
 use crate::effects::{Change, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
+use crate::rehearsal::page;
 
 /// The common sets of submission types, as option name, label and types.
 const SUBMISSION_TYPES: [Choice<&[SubmissionType]>; 6] = [
@@ -33,16 +35,34 @@ const MAIN_FIELDS: [&str; 9] =
 
 /// Creates an assignment.
 pub fn create(course: &str, model: &Model) -> FormScreen {
+    create_from(course, default_settings(""), model)
+        .note("Rubric and tests come next. For a quiz, press Q in the list instead.")
+}
+
+/// Creates a quiz. It stays unpublished, because it has no questions yet.
+pub fn create_quiz(course: &str, model: &Model) -> FormScreen {
+    let defaults = v1::AssignmentSettings { allowed_attempts: 1, ..crate::commands::quiz::default_settings() };
+    create_from(course, defaults, model).note("The questions come next. Students see the quiz once you publish it.")
+}
+
+fn is_quiz(settings: &v1::AssignmentSettings) -> bool {
+    settings.submission_types().any(|kind| kind == SubmissionType::Quiz)
+}
+
+fn create_from(course: &str, defaults: v1::AssignmentSettings, model: &Model) -> FormScreen {
+    let is_quiz = is_quiz(&defaults);
+    let (title, unsaved) =
+        if is_quiz { ("New quiz", "the new quiz") } else { ("New assignment", "the new assignment") };
     let slug_hint = "such as hw1; it never changes. Empty: made from the title";
     let mut fields = vec![Field::text("slug", "Short name").hint(slug_hint).check(check_slug)];
-    fields.extend(settings_fields(&default_settings(""), model, course));
+    fields.extend(settings_fields(&defaults, model, course));
     fields.extend([starter_field(), files_field(&[])]);
     let slug = course.to_owned();
-    FormScreen::new("New assignment", "the new assignment", Form::with_more(fields, &MAIN_FIELDS), move |form| {
+    FormScreen::new(title, unsaved, Form::with_more(fields, &MAIN_FIELDS), move |form| {
         let request = v1::CreateAssignmentRequest {
             course: slug.clone(),
             slug: short_name(form)?,
-            settings: Some(settings(form, false, None)?),
+            settings: Some(settings(form, is_quiz, Some(&defaults))?),
             attachments_upload_id: String::new(),
         };
         Ok(match (starter(form)?, form.paths("attachments")) {
@@ -52,11 +72,12 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
         .into())
     })
     .file_fields(&["attachments", "starter"])
-    .note("For a quiz, press b in the list of assignments instead.")
+    .preview(|form, width, ctx| page::task(&form.text("description"), width, ctx))
     .zone(zone_of(course, model))
     .on_success(|made, cx| {
         if let Made::CreateAssignment(v1::CreateAssignmentResponse { assignment: Some(assignment) }) = made {
-            cx.toast(Tone::Good, format!("Created {}. Press d on it to repeat it weekly.", assignment.slug));
+            cx.toast(Tone::Good, format!("Created {}.", assignment.slug));
+            cx.push(BuilderScreen::new(super::assignments::reference(assignment), Part::NewQuestion));
         }
     })
 }
@@ -64,6 +85,15 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
 /// Builds the form for editing an assignment. If someone else changes the assignment meanwhile, the cluster refuses the
 /// save, and the form is rebuilt from the changed assignment.
 pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
+    edit_fields(assignment, &MAIN_FIELDS, model)
+}
+
+/// Like `edit`, with the dates first.
+pub fn edit_dates(assignment: &v1::Assignment, model: &Model) -> FormScreen {
+    edit_fields(assignment, &["due", "unlock", "lock", "attempts", "regrades", "reason"], model)
+}
+
+fn edit_fields(assignment: &v1::Assignment, main: &'static [&'static str], model: &Model) -> FormScreen {
     let before = assignment.settings.clone().unwrap_or_default();
     // The settings hold the team set's id, but the form shows its name.
     let before = v1::AssignmentSettings { team_set: assignment.team_set.clone(), ..before };
@@ -78,7 +108,7 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
     let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
     let title = format!("Settings of {}", assignment.slug);
     let zone = zone_of(&assignment.course_slug, model);
-    FormScreen::new(title, "the changed settings", Form::with_more(fields, &MAIN_FIELDS), move |form| {
+    FormScreen::new(title, "the changed settings", Form::with_more(fields, main), move |form| {
         let request = v1::UpdateAssignmentRequest {
             course: assignment.course_slug.clone(),
             assignment: assignment.slug.clone(),
@@ -96,11 +126,13 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
         .into())
     })
     .file_fields(&["attachments", "starter"])
-    .on_conflict(Read::Assignment(hw), |message, _, model| {
+    .on_conflict(Read::Assignment(hw), move |message, _, model| {
         let Message::Assignment(Ok(latest)) = message else { return None };
-        Some(edit(latest, model))
+        Some(edit_fields(latest, main, model))
     })
     .zone(zone)
+    .preview(|form, width, ctx| page::task(&form.text("description"), width, ctx))
+    .confirm_if(move |form| earlier_date(form, "due", before.due_at_ms).filter(|_| form.text("due").starts_with('+')))
     .note("Students with an extension keep their own dates.")
     .on_success(|made, cx| {
         if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(assignment) }) = made {
@@ -155,21 +187,28 @@ fn types_field(settings: &v1::AssignmentSettings) -> Field {
 
 fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &str) -> Vec<Field> {
     let zone = zone_of(course, model);
+    let is_quiz = is_quiz(settings);
+    let is_new = settings.title.is_empty();
     let mut fields = vec![
         Field::text("title", "Title").required().value(&settings.title),
-        Field::points("points", "Points").required().value(&points(settings.points_possible)),
+        Field::points("points", "Points")
+            .required()
+            .value(&points(settings.points_possible))
+            .shown_if(move |_| !is_quiz),
         group_field(&settings.group, model, course),
         Field::text("teams", "Teams").value(&settings.team_set).hint("a set of teams; empty: individual work"),
-        Field::text("topics", "Topics").value(&settings.topics.join(", ")).hint("such as: loops, recursion"),
+        Field::list("topics", "Topics").value(&settings.topics.join(", ")).hint("such as: loops, recursion"),
         Field::start_date("unlock", "Opens").date_value(settings.unlock_at_ms, &zone),
         Field::date("due", "Due").date_value(settings.due_at_ms, &zone),
         Field::date("lock", "Closes").date_value(settings.lock_at_ms, &zone),
         Field::date("regrades", "Regrades until").date_value(settings.regrades_until_ms, &zone),
-        toggle("published", "Published", settings.published),
+        toggle("published", "Published", settings.published)
+            .hint(if is_new { "students see it as soon as you save" } else { "" })
+            .shown_if(move |_| !(is_quiz && is_new)),
         toggle("manually", "Post grades manually", settings.post_manually),
         toggle("anonymous", "Anonymous grading", settings.anonymous_grading),
     ];
-    if !settings.submission_types().any(|kind| kind == SubmissionType::Quiz) {
+    if !is_quiz {
         fields.push(types_field(settings));
         fields.push(toggle("for-submitting", "Points for submitting", settings.points_for_submitting));
     }
@@ -178,7 +217,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&blank_if_zero(settings.allowed_attempts.into()))
             .hint("empty: any number")
             .check(check_number),
-        Field::text("extensions", "File extensions")
+        Field::list("extensions", "File extensions")
             .value(&settings.allowed_extensions.join(" "))
             .hint("such as: py txt; empty: any"),
         Field::text("file-bytes", "Largest file")
@@ -189,10 +228,10 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&blank_if_zero(settings.max_text_bytes))
             .hint("in bytes; empty: 1 MiB")
             .check(check_number),
-        Field::text("sections", "Only for sections")
+        Field::list("sections", "Only for sections")
             .value(&settings.sections.join("; "))
             .hint("such as: Lab 101; Lab 102. Empty: everyone"),
-        Field::text("prerequisite", "Prerequisite")
+        Field::list("prerequisite", "Prerequisite")
             .value(&lectern_cli::course_grade::one_line(&settings.prerequisite))
             .hint("such as: percent(homework) >= 50"),
         choice("tutor", "Tutor", &TUTOR_CEILINGS, settings.tutor_ceiling()),

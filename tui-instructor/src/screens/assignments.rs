@@ -29,6 +29,7 @@ use crate::actions::{
     self, ADD, ADMISSIONS, BANK, DELETE, DUPLICATE, EDIT, LATE_RULES, MOVE_DATES, OVERRIDES, PUBLISH, QUIZ, SELECT_ROW,
     TOPICS,
 };
+use crate::builder::{BuilderScreen, Part};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
@@ -43,25 +44,6 @@ impl Assignments {
     /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), publishing: ConfirmedChange::default() }
-    }
-
-    fn confirm_publish(&mut self, assignment: &v1::Assignment, cx: &mut Cx<'_>) {
-        let name = slug_and_title(assignment);
-        let confirm = if is_published(assignment) {
-            Confirm {
-                question: format!("Hide {name} from students?"),
-                consequence: "Submissions are kept.".into(),
-                yes: "hide".into(),
-            }
-        } else {
-            Confirm {
-                question: format!("Publish {name}?"),
-                consequence: "Its students will see it.".into(),
-                yes: "publish".into(),
-            }
-        };
-        let change = assignment_form::publish(assignment, !is_published(assignment));
-        self.publishing.ask(confirm, change, cx);
     }
 
     /// Asks to publish several assignments, or to hide them if all are published.
@@ -80,6 +62,26 @@ impl Assignments {
     }
 }
 
+/// Returns the question and the change that publish an assignment, or hide a published one.
+pub fn toggle_published(assignment: &v1::Assignment) -> (Confirm, Change) {
+    let name = slug_and_title(assignment);
+    let confirm = if is_published(assignment) {
+        Confirm {
+            question: format!("Hide {name} from students?"),
+            consequence: "Submissions are kept.".into(),
+            yes: "hide".into(),
+        }
+    } else {
+        Confirm {
+            question: format!("Publish {name}?"),
+            consequence: "Its students will see it.".into(),
+            yes: "publish".into(),
+        }
+    };
+    let change = assignment_form::publish(assignment, !is_published(assignment));
+    (confirm, change)
+}
+
 /// Returns the course and slug of an assignment.
 pub fn reference(assignment: &v1::Assignment) -> AssignmentRef {
     AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() }
@@ -96,7 +98,7 @@ fn slug_and_title(assignment: &v1::Assignment) -> String {
 }
 
 /// Builds the form for deleting an assignment. The form requires a reason, which is recorded in the audit log.
-fn delete_form(assignment: &v1::Assignment) -> FormScreen {
+pub fn delete_form(assignment: &v1::Assignment) -> FormScreen {
     let (course, slug) = (assignment.course_slug.clone(), assignment.slug.clone());
     let form = Form::new([name_confirmation("Short name", &slug), reason().required()]);
     let deleted_slug = slug.clone();
@@ -131,6 +133,7 @@ impl Listing<Instructor> for Assignments {
         SELECT_ROW,
         actions::LIVE_QUIZ,
         actions::ATTENDANCE,
+        actions::BUILD,
     ];
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
@@ -139,7 +142,7 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn list(&self) -> List<v1::Assignment> {
-        let empty = "No assignments yet. Press a to add one.";
+        let empty = "No assignments yet. Press a to add one, or Q for a quiz.";
         List::new(Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty), "the assignments")
     }
 
@@ -213,8 +216,14 @@ impl Listing<Instructor> for Assignments {
             (MOVE_DATES, _) => {
                 cx.push(batch::move_dates(&self.course, targets.into_iter().cloned().collect(), cx.model));
             }
-            (PUBLISH, _) if targets.len() == 1 => self.confirm_publish(targets[0], cx),
+            (PUBLISH, _) if targets.len() == 1 => {
+                let (confirm, change) = toggle_published(targets[0]);
+                self.publishing.ask(confirm, change, cx);
+            }
             (PUBLISH, _) => self.confirm_publish_all(&targets, cx),
+            (actions::BUILD, Some(assignment)) => cx.push(BuilderScreen::new(hw(assignment), Part::Task)),
+            (actions::ADD_QUIZ, _) => cx.push(assignment_form::create_quiz(&self.course, cx.model)),
+            (actions::MEETING, _) => crate::meeting::open(&self.course, rows.table().rows(), cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
             (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),

@@ -1,4 +1,4 @@
-//! The question bank screen. Questions are written in the user's external editor, in the same format as question files.
+//! The question bank screen. Questions are written in forms, or as TOML in the user's editor.
 
 use std::collections::BTreeMap;
 
@@ -21,8 +21,10 @@ use super::import;
 use super::quiz_form::{self, SelectedQuestions};
 use super::writing::ExternalEdit;
 use crate::actions::{
-    self, ADD, APPROVE, ARCHIVE, ARCHIVED, DRAFTS, EDIT, IMPORT_ITEMS, NEW_QUIZ, RELEASE, SELECT_QUESTION,
+    self, ADD, ADD_TOML, APPROVE, ARCHIVE, ARCHIVED, DRAFTS, EDIT, EDIT_TOML, IMPORT_ITEMS, NEW_QUIZ, RELEASE,
+    SELECT_QUESTION,
 };
+use crate::builder::question;
 use crate::commands::item::first_line;
 use crate::effects::{Change, Effect, Made, Message, QuestionUse, Read};
 use crate::model::Model;
@@ -30,10 +32,12 @@ use crate::program::{Cx, Instructor};
 
 /// The initial editor text for a new question.
 const TEMPLATE: &str = r#"# kind: choice, choices, numeric, short_text, ordering or essay
+# Instead of options, numeric has: number = [{ value = 3.14, tolerance = 0.01 }]
+# short_text has: accepted = ["Ada Lovelace"]. An ordering lists its options in the right order.
 [[item]]
 kind = "choice"
 prompt = ""
-points = "1"
+points = 1
 topics = []
 difficulty = 1
 
@@ -177,26 +181,12 @@ impl BankScreen {
         self.change.ask(question, Change::ArchiveItem(request), cx);
     }
 
-    fn on_change_saved(&mut self, on_change_saved: &Made, cx: &mut Cx<'_>) {
-        if matches!(on_change_saved, Made::CreateItems(_) | Made::UpdateItem(_)) {
+    fn on_change_saved(&mut self, made: &Made, cx: &mut Cx<'_>) {
+        if matches!(made, Made::CreateItems(_) | Made::UpdateItem(_)) {
             self.editor_texts.remove(&self.edited);
         }
-        let message = match on_change_saved {
-            Made::CreateItems(it) if it.count == 1 => format!("Question {} added.", it.first_number),
-            Made::CreateItems(it) => format!("Added {} questions, starting at number {}.", it.count, it.first_number),
-            Made::UpdateItem(it) if !it.old_key_quizzes.is_empty() => {
-                format!("Saved as version {}. Not regraded: {}.", it.version, it.old_key_quizzes.join(", "))
-            }
-            Made::UpdateItem(it) => format!("Saved as version {}. Earlier attempts keep their version.", it.version),
-            Made::ReleaseItems(it) => match it.held_back.first() {
-                Some(held) => {
-                    format!("Students can practise it once {} closes.", held.assignment_slug)
-                }
-                None => format!("{} of the course can be practised.", text::count(it.released, "question")),
-            },
-            _ => "Saved.".into(),
-        };
-        cx.toast(Tone::Good, message);
+
+        cx.toast(Tone::Good, describe_change(made));
         self.load(cx);
     }
 }
@@ -212,7 +202,9 @@ impl Screen<Instructor> for BankScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            OPEN | EDIT | SELECT_QUESTION | ARCHIVE | RELEASE | APPROVE if self.list.selected().is_none() => {
+            OPEN | EDIT | EDIT_TOML | SELECT_QUESTION | ARCHIVE | RELEASE | APPROVE
+                if self.list.selected().is_none() =>
+            {
                 Some("No question is selected.".into())
             }
             APPROVE if self.filter != QuestionUse::Drafts => {
@@ -224,8 +216,7 @@ impl Screen<Instructor> for BankScreen {
             SELECT_QUESTION if self.filter != QuestionUse::Bank => {
                 Some("Quizzes cannot use archived questions or drafts.".into())
             }
-            NEW_QUIZ if self.marked.borrow().is_empty() => Some("Select questions with space first.".into()),
-            ADD | EDIT | OPEN | ARCHIVE | RELEASE | APPROVE if self.change.is_under_way() => {
+            ADD_TOML | EDIT_TOML | ARCHIVE | RELEASE | APPROVE if self.change.is_under_way() => {
                 Some("The last change is still being saved.".into())
             }
             _ => None,
@@ -246,12 +237,17 @@ impl Screen<Instructor> for BankScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.list.selected().cloned()) {
-            (ADD, _) => self.edit(v1::Item::default(), cx),
-            (EDIT | OPEN, Some(item)) => self.edit(item, cx),
+            (ADD, _) => cx.push(question::in_bank(&self.course, v1::Item::default(), self.filter)),
+            (ADD_TOML, _) => self.edit(v1::Item::default(), cx),
+            (EDIT | OPEN, Some(item)) => cx.push(question::in_bank(&self.course, item, self.filter)),
+            (EDIT_TOML, Some(item)) => self.edit(item, cx),
             (ARCHIVE, Some(item)) => self.confirm_archive(&item, cx),
             (RELEASE, Some(item)) => self.toggle_practice(&item, cx),
             (APPROVE, Some(item)) => self.confirm_approve(&item, cx),
             (SELECT_QUESTION, Some(item)) => self.toggle_selection(item.number),
+            (NEW_QUIZ, _) if self.marked.borrow().is_empty() => {
+                cx.push(super::assignment_form::create_quiz(&self.course, cx.model))
+            }
             (NEW_QUIZ, _) => cx.push(quiz_form::create(&self.course, &self.marked, cx.model)),
             (IMPORT_ITEMS, _) => cx.push(import::items(&self.course)),
             (ARCHIVED, _) => self.toggle_filter(QuestionUse::Archive, cx),
@@ -321,7 +317,27 @@ impl Screen<Instructor> for BankScreen {
     }
 }
 
-fn columns(marked: SelectedQuestions) -> Vec<Column<v1::Item>> {
+/// Describes a saved change to the question bank.
+pub fn describe_change(made: &Made) -> String {
+    match made {
+        Made::CreateItems(it) if it.count == 1 => format!("Question {} added.", it.first_number),
+        Made::CreateItems(it) => format!("Added {} questions, starting at number {}.", it.count, it.first_number),
+        Made::UpdateItem(it) if !it.old_key_quizzes.is_empty() => {
+            format!("Saved as version {}. Not regraded: {}.", it.version, it.old_key_quizzes.join(", "))
+        }
+        Made::UpdateItem(it) => format!("Saved as version {}. Earlier attempts keep their version.", it.version),
+        Made::ReleaseItems(it) => match it.held_back.first() {
+            Some(held) => {
+                format!("Students can practise it once {} closes.", held.assignment_slug)
+            }
+            None => format!("{} of the course can be practised.", text::count(it.released, "question")),
+        },
+        _ => "Saved.".into(),
+    }
+}
+
+/// Returns the columns of a list of questions.
+pub fn columns(marked: SelectedQuestions) -> Vec<Column<v1::Item>> {
     let content = |item: &v1::Item| item.content.clone().unwrap_or_default();
     vec![
         Column::new("no.", Width::Fixed(5), move |it: &v1::Item, ctx| {

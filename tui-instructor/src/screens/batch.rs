@@ -76,8 +76,16 @@ pub fn duplicate(source: &v1::Assignment, all: &[v1::Assignment], model: &Model)
 pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model) -> FormScreen {
     let zone = zone_of(course, model);
     let names = describe_assignments(&assignments.iter().map(|it| it.slug.clone()).collect::<Vec<_>>());
-    let form =
-        Form::new([Field::text("days", "Days").required().hint("7 is a week later, -1 a day earlier"), reason()]);
+    let first = assignments.iter().find_map(|it| Some((it.slug.clone(), super::assignments::due_at_ms(it)?)));
+    let course_zone = zone.clone();
+    let days = Field::text("days", "Days").required().hint("7 is a week later, -1 a day earlier").explain(
+        move |typed, ctx| {
+            let (slug, due) = first.as_ref()?;
+            let after = lectern_cli::dates::shift(*due, Span::new().days(typed.parse::<i16>().ok()?), &ctx.zone)?;
+            Some(format!("{slug}: {} becomes {}", ctx.time(*due), ctx.time_and_zone(after)))
+        },
+    );
+    let form = Form::new([days, reason()]);
     FormScreen::new(format!("Move the dates of {names}"), "this", form, move |form| {
         let invalid = || FieldError { field: "days", message: "Type a number of days from -365 to 365.".into() };
         let days =
@@ -92,6 +100,7 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
         };
         Ok(Change::Several(assignments.iter().map(update).collect()).into())
     })
+    .zone(course_zone)
     .note("Moves the opening, due and closing dates. Students with an extension keep their own dates.")
     .on_success(move |made, cx| report(made, &format!("Moved the dates of {names}."), cx))
 }

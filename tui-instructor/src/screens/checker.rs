@@ -24,10 +24,11 @@ use super::listing::screen_of;
 use super::rerun::RerunScreen;
 use super::test_results::TestResults;
 use crate::actions::{self, DELETE, EDIT, RERUN, RESULTS, STOP_TESTS};
+use crate::builder::{self, BuilderScreen};
 use crate::cli::{CriterionArg, parse_total};
 use crate::commands::checker;
 use crate::effects::{Change, Effect, Made, Message, Read};
-use crate::model::{AssignmentRef, Model};
+use crate::model::{AssignmentRef, Model, WorkRef};
 use crate::program::{Cx, Instructor};
 
 /// The options for how test scores are used.
@@ -110,6 +111,7 @@ impl Screen<Instructor> for CheckerScreen {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
+        cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
         self.load(cx);
     }
 
@@ -123,6 +125,7 @@ impl Screen<Instructor> for CheckerScreen {
                 let current = self.loaded_checker().cloned();
                 cx.push(form(&self.hw, current, cx.model));
             }
+            actions::ADD => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::NewTest)),
             RESULTS => cx.push(screen_of(TestResults::new(self.hw.clone()))),
             RERUN => cx.push(RerunScreen::new(self.hw.clone())),
             STOP_TESTS => self.toggle_stopped(cx),
@@ -180,8 +183,8 @@ impl Screen<Instructor> for CheckerScreen {
         let Some(response) = self.checker.value() else { return };
         let theme = canvas.ctx.theme;
         let Some(current) = &response.checker else {
-            let notice = "No automatic tests yet. Press e to set them from a zip or a folder, as for Gradescope or \
-                         GitHub Classroom.";
+            let notice = "No automatic tests yet. Press a to write input/output tests, or e to upload a zip or a \
+                          folder, as for Gradescope or GitHub Classroom.";
             return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
         };
         let described = checker::describe(current, response);
@@ -214,9 +217,10 @@ fn form(hw: &AssignmentRef, current: Option<v1::Checker>, model: &Model) -> Form
     let results_per_day =
         if settings.results_per_day == 0 { String::new() } else { settings.results_per_day.to_string() };
     let total = if before.total == 0 { String::new() } else { points(before.total) };
+    let [scores, criteria] = score_fields(hw, &settings, model);
     let mut fields = vec![
         tests,
-        choice("scores", "Scores", &SCORE_CHOICES, settings.scores()),
+        scores,
         Field::text("total", "Total")
             .value(&total)
             .hint(if is_new {
@@ -225,9 +229,7 @@ fn form(hw: &AssignmentRef, current: Option<v1::Checker>, model: &Model) -> Form
                 "the score that earns all points"
             })
             .check(|typed| parse_total(typed).map(drop)),
-        Field::text("criteria", "Criteria")
-            .value(&format_criteria(&settings.criteria))
-            .hint("tests that fill the rubric, such as: style=pep8,names; right=hours"),
+        criteria,
         Field::text("results", "Results a day")
             .value(&results_per_day)
             .hint("that a student sees; empty: all")
@@ -277,6 +279,20 @@ fn form(hw: &AssignmentRef, current: Option<v1::Checker>, model: &Model) -> Form
         Made::SetTests(warnings) if !warnings.is_empty() => cx.toast(Tone::Plain, warnings.join(" ")),
         _ => cx.toast(Tone::Good, "The tests are set."),
     })
+}
+
+/// Builds the fields for what the scores do. With a rubric they can't become the grade, so that isn't offered.
+fn score_fields(hw: &AssignmentRef, settings: &v1::CheckerSettings, model: &Model) -> [Field; 2] {
+    let rubric = model.grading.rubric_of(&WorkRef { hw: hw.clone(), user: String::new() });
+    let keys: Vec<&str> = rubric.iter().flat_map(|it| &it.criteria).map(|it| it.key.as_str()).collect();
+    let hint = match keys.first() {
+        Some(first) => format!("such as: {first}=test1,test2. Separate criteria with ; ({})", keys.join(", ")),
+        None => "tests that fill the rubric, such as: style=pep8,names; right=hours".into(),
+    };
+    [
+        choice("scores", "Scores", &SCORE_CHOICES[usize::from(!keys.is_empty())..], settings.scores()),
+        Field::list("criteria", "Criteria").value(&format_criteria(&settings.criteria)).hint(hint),
+    ]
 }
 
 fn parse_settings(form: &Form, before: &v1::CheckerSettings) -> Result<v1::CheckerSettings, FieldError> {

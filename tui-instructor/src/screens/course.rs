@@ -1,6 +1,8 @@
 //! The course screen. Each tab holds a section. A section is a separate screen, created when its tab is first shown.
 
-use crossterm::event::{KeyEvent, MouseEvent};
+use std::cell::Cell;
+
+use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use lectern_cli::course::{describe_storage, is_nearly_full};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -13,7 +15,7 @@ use lectern_tui_kit::screen::{Screen, Unsaved};
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
 use lectern_tui_kit::text;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::assignments::Assignments;
@@ -98,6 +100,9 @@ pub struct CourseScreen {
     slug: String,
     course: LiveQuery<v1::Course>,
     active_tab: usize,
+    open_threads_only: bool,
+    /// Where each tab was drawn, for the mouse.
+    tab_areas: [Cell<Rect>; 8],
     sections: [Option<Box<dyn Screen<Instructor>>>; 8],
 }
 
@@ -105,7 +110,19 @@ impl CourseScreen {
     /// Creates the screen, with `section` as the active tab.
     pub fn new(slug: &str, section: Section) -> Self {
         let active_tab = Section::ALL.iter().position(|other| *other == section).unwrap_or(0);
-        Self { slug: slug.to_owned(), course: LiveQuery::default(), active_tab, sections: Default::default() }
+        Self {
+            slug: slug.to_owned(),
+            course: LiveQuery::default(),
+            active_tab,
+            open_threads_only: false,
+            tab_areas: Default::default(),
+            sections: Default::default(),
+        }
+    }
+
+    /// Creates the screen with the list of unanswered threads.
+    pub fn open_threads(slug: &str) -> Self {
+        Self { open_threads_only: true, ..Self::new(slug, Section::Threads) }
     }
 
     fn create_section(&self, section: Section, model: &Model) -> Box<dyn Screen<Instructor>> {
@@ -116,7 +133,7 @@ impl CourseScreen {
             Section::People => Box::new(screen_of(People { course: slug.to_owned() })),
             Section::Materials => Box::new(screen_of(Materials { course: slug.to_owned() })),
             Section::Threads => Box::new(ListingScreen::new(BySection::new(
-                Threads::new(slug, id, Role::Staff, &actions::THREADS_SCOPE),
+                Threads::new(slug, id, Role::Staff, &actions::THREADS_SCOPE).open_only(self.open_threads_only),
                 slug,
             ))),
             Section::Announcements => Box::new(ListingScreen::new(BySection::new(
@@ -163,6 +180,7 @@ impl CourseScreen {
             (Section::short_name, "")
         };
         let mut spans = Vec::new();
+        let mut tab = Rect { width: 0, ..area };
         let numbers_only = width(name, gap) > available;
         for (index, section) in Section::ALL.into_iter().enumerate() {
             let is_active = index == self.active_tab;
@@ -171,6 +189,8 @@ impl CourseScreen {
                 (true, false) => format!(" {} ", index + 1),
                 _ => format!(" {} {}{gap}", index + 1, name(section)),
             };
+            tab = Rect { x: tab.right(), width: u16::try_from(label.len()).unwrap_or(0), ..area };
+            self.tab_areas[index].set(tab);
             spans.push(Span::styled(label, style));
         }
         canvas.line(area, Line::from(spans));
@@ -241,6 +261,10 @@ impl Screen<Instructor> for CourseScreen {
     }
 
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
+        let tab = self.tab_areas.iter().position(|area| area.get().contains(Position::new(event.column, event.row)));
+        if let (Some(tab), MouseEventKind::Down(_)) = (tab, event.kind) {
+            return self.show(tab, cx);
+        }
         if let Some(section) = self.section_mut() {
             section.mouse(event, cx);
         }

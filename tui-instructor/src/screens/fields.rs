@@ -1,5 +1,7 @@
 //! Helpers to build common form fields and to parse their values.
 
+use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 /// One option of a choice field, as (name, label, value).
@@ -71,4 +73,16 @@ pub fn split_commas(typed: &str) -> Vec<String> {
 /// Splits a list of names separated by spaces or commas.
 pub fn split_names(typed: &str) -> Vec<String> {
     typed.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned).collect()
+}
+
+/// Returns a question if the user typed a date into `field` that is earlier than `current`.
+pub fn earlier_date(form: &Form, field: &str, current: Option<i64>) -> Option<Confirm> {
+    let typed = form.date(field).filter(|typed| form.is_edited(field) && Some(*typed) < current)?;
+    let lost = text::span(current?.abs_diff(typed) / 1_000);
+    let why = if form.text(field).starts_with('+') { " A date with + counts from now." } else { "" };
+    Some(Confirm {
+        question: format!("Take away {lost}?"),
+        consequence: format!("The new date is earlier than the current one.{why}"),
+        yes: "take away".into(),
+    })
 }

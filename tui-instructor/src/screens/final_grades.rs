@@ -72,7 +72,9 @@ pub fn save(course: &str, result: Result<(Vec<u8>, Option<String>), Failure>, cx
                     .warning(warning),
             );
         }
-        Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+        Err(failure) if failure.transient => cx.toast(Tone::Bad, failure.sentence()),
+        // A refusal lists students, and ends with what to do. A toast would cut that off.
+        Err(failure) => cx.push(DetailScreen::new("No file for the registrar yet", Vec::new(), failure.sentence())),
     }
 }
 

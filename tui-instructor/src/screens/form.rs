@@ -5,15 +5,16 @@ use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 use lectern_client::Progress;
-use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
+use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::files;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -21,7 +22,7 @@ use ratatui::text::Line;
 use super::import::PreviewScreen;
 use super::pick::{PickScreen, Picked};
 use super::similar::SimilarScreen;
-use crate::actions::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE};
+use crate::actions::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, SAVE_FORM};
 use crate::commands::similar::CompareOptions;
 use crate::commands::table_file::Export;
 use crate::effects::{Change, Effect, ImportFiles, Made, Message, Read};
@@ -43,6 +44,14 @@ type SuccessFn = Box<dyn Fn(&Made, &mut Cx<'_>)>;
 /// Rebuilds the form from a response that holds the latest version of the edited item. The function also receives the
 /// form's current input. If the form creates a new item, that input is the only way to identify the item.
 type RebuildFn = Box<dyn Fn(&Message, &Form, &Model) -> Option<FormScreen>>;
+
+/// Returns the question to ask before saving this input, if it looks like a mistake.
+type DoubtFn = Box<dyn Fn(&Form) -> Option<Confirm>>;
+/// Renders the input as students will see it, at the given width.
+type PreviewFn = Box<dyn Fn(&Form, u16, &RenderContext) -> Vec<Line<'static>>>;
+
+/// The width that a form keeps beside its preview, so that labels fit beside their fields.
+const WIDTH_BESIDE_PREVIEW: u16 = 76;
 
 /// The action performed when a form is sent.
 #[derive(Clone, Debug, PartialEq)]
@@ -89,6 +98,9 @@ pub struct FormScreen {
     /// The names of the fields that hold file paths. The file picker can fill them in.
     file_fields: &'static [&'static str],
     picked: Picked,
+    doubt: DoubtFn,
+    preview: Option<PreviewFn>,
+    has_dates: bool,
 }
 
 impl FormScreen {
@@ -116,6 +128,9 @@ impl FormScreen {
             warning: None,
             file_fields: &[],
             picked: Picked::default(),
+            doubt: Box::new(|_| None),
+            preview: None,
+            has_dates: false,
         }
     }
 
@@ -149,6 +164,21 @@ impl FormScreen {
             return self.note("Dates are in UTC, because this computer does not know the course's time zone.");
         }
         self.zone = zone;
+        self.has_dates = true;
+        self
+    }
+
+    /// Asks before saving if `doubt` returns a question.
+    #[must_use]
+    pub fn confirm_if(mut self, doubt: impl Fn(&Form) -> Option<Confirm> + 'static) -> Self {
+        self.doubt = Box::new(doubt);
+        self
+    }
+
+    /// Shows the student's view beside the form, if the screen is wide enough.
+    #[must_use]
+    pub fn preview(mut self, preview: impl Fn(&Form, u16, &RenderContext) -> Vec<Line<'static>> + 'static) -> Self {
+        self.preview = Some(Box::new(preview));
         self
     }
 
@@ -199,6 +229,8 @@ impl FormScreen {
         (self.title, self.notes, self.zone, self.build, self.on_conflict) =
             (latest.title, latest.notes, latest.zone, latest.build, latest.on_conflict);
         self.warning = latest.warning;
+        self.doubt = latest.doubt;
+        self.preview = latest.preview;
         let conflicts = self.form.merge_edits(&before).join(", ");
         let notice = if conflicts.is_empty() {
             "Others changed this. The form now has their changes and yours. Press ctrl-s to save.".into()
@@ -219,6 +251,13 @@ impl FormScreen {
         if self.form.check(&render_ctx).is_err() {
             return;
         }
+        match (self.doubt)(&self.form) {
+            Some(question) => _ = cx.confirm(question),
+            None => self.send_checked(cx),
+        }
+    }
+
+    fn send_checked(&mut self, cx: &mut Cx<'_>) {
         let form_action = match (self.build)(&self.form) {
             Ok(form_action) => form_action,
             Err(error) => {
@@ -275,7 +314,7 @@ impl Screen<Instructor> for FormScreen {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == SEND && self.sending.is_under_way()).then(|| "Saving …".into())
+        (*action == SAVE_FORM && self.sending.is_under_way()).then(|| "Saving …".into())
     }
 
     fn opened(&mut self, _cx: &mut Cx<'_>) {}
@@ -291,7 +330,7 @@ impl Screen<Instructor> for FormScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             PICK_FILE => self.open_file_picker(cx),
-            SEND => self.send(cx),
+            SAVE_FORM => self.send(cx),
             BACK => return false,
             _ => return self.form.act(action),
         }
@@ -308,7 +347,7 @@ impl Screen<Instructor> for FormScreen {
 
     fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
         if outcome == Outcome::Chosen {
-            self.try_act(&SEND, cx);
+            self.try_act(&SAVE_FORM, cx);
         }
         if let Some(copied) = self.form.take_copied() {
             cx.kit(KitWork::Copy(copied));
@@ -340,6 +379,10 @@ impl Screen<Instructor> for FormScreen {
         }
     }
 
+    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_>) {
+        self.send_checked(cx);
+    }
+
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
         self.form.is_dirty().then(|| self.sending.unsaved(self.unsaved_label))
     }
@@ -349,11 +392,24 @@ impl Screen<Instructor> for FormScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = match (&self.preview, beside(area, WIDTH_BESIDE_PREVIEW, canvas.ctx)) {
+            (Some(preview), (left, Some(right))) if left.width >= WIDTH_BESIDE_PREVIEW => {
+                let lines = preview(&self.form, content_width(right), canvas.ctx);
+                Preview { title: crate::rehearsal::page::TITLE.into(), lines }.view(right, canvas);
+                left
+            }
+            _ => area,
+        };
         let inner = canvas.pane(area, &text::clean(&self.title), true);
         let theme = canvas.ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();
         for note in &self.notes {
             lines.extend(text::wrapped(&text::clean_body(note), inner.width, theme.dim));
+        }
+        let [ours, theirs] = [&self.zone, &canvas.ctx.zone].map(|zone| text::zone_name(canvas.ctx.now_ms, zone));
+        if self.has_dates && ours != theirs {
+            let note = format!("Dates here are in the course's time, {ours}. Lists show yours, {theirs}.");
+            lines.extend(text::wrapped(&note, inner.width, theme.dim));
         }
         if let Some(warning) = &self.warning {
             lines.extend(text::wrapped(&text::clean_body(warning), inner.width, theme.warn));

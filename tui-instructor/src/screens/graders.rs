@@ -90,7 +90,7 @@ impl Listing for Graders {
 fn assign_form(hw: &AssignmentRef, current: &[v1::GraderProgress]) -> FormScreen {
     let graders: Vec<String> = current.iter().map(|it| words::username(it.grader.as_ref())).collect();
     let form = Form::new([
-        Field::text("graders", "Graders").value(&graders.join(", ")).hint("usernames of staff, such as tom, ines"),
+        Field::list("graders", "Graders").value(&graders.join(", ")).hint("usernames of staff, such as tom, ines"),
         Field::toggle("anew", "Reassign all").hint("if off, only students without a grader"),
         reason(),
     ]);

@@ -43,6 +43,8 @@ const MEASURED_ROWS: usize = 100;
 const CELL_WIDTHS: (usize, usize) = (5, 14);
 /// A cell is highlighted as good if its value reaches this percentage of the column's maximum.
 const HIGH_PERCENT: i64 = 90;
+/// Values below this percentage of their maximum are highlighted as low.
+const LOW_PERCENT: i64 = 60;
 
 /// Describes a value column of the grid.
 #[derive(Clone, Debug)]
@@ -522,9 +524,12 @@ impl<R: GridRow> Grid<R> {
             let max_value = self.columns[*column].max_value;
             let is_high =
                 |value: i64| max_value > 0 && value.saturating_mul(100) >= max_value.saturating_mul(HIGH_PERCENT);
+            let is_low =
+                |value: i64| max_value > 0 && value.saturating_mul(100) < max_value.saturating_mul(LOW_PERCENT);
             let style = match cell.kind {
                 _ if selected && *column == self.column => ctx.theme.selected,
                 CellKind::Plain if row.value(*column).is_some_and(is_high) => ctx.theme.good,
+                CellKind::Plain if row.value(*column).is_some_and(is_low) => ctx.theme.warn,
                 CellKind::Plain => ctx.theme.text,
                 CellKind::Quiet => ctx.theme.dim,
                 CellKind::ToDo => ctx.theme.accent,

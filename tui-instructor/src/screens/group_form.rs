@@ -8,7 +8,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use super::course_form::check_slug;
 use super::fields::{check_number, number, reason, split_names, toggle};
 use super::form::{FieldError, FormScreen};
-use crate::commands::policy::{format_scheme, set_scheme};
+use crate::commands::policy::{format_scheme, has_late_steps, set_scheme};
 use crate::effects::{Change, Made, Message, Read};
 
 /// Builds the form for a new assignment group.
@@ -67,18 +67,31 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
 pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScreen {
     let policy = response.policy.clone().unwrap_or_default();
     let late = policy.late.unwrap_or_default();
+    let is_simple = !has_late_steps(&policy);
+    let note = match policy.late_rule.as_ref().filter(|_| !is_simple) {
+        Some(rule) => format!(
+            "Late rule: {}. To change it, press : and type late rules.",
+            lectern_cli::late_rule::describe(rule, &policy)
+        ),
+        None => "Changes apply to existing grades too. You see their effect first.".into(),
+    };
     let percent = |value: u32| if value == 0 { String::new() } else { percent_number(value.into()) };
     let form = Form::new([
-        Field::text("levels", "Scheme")
+        Field::list("levels", "Scheme")
             .value(&format_scheme(&policy))
             .hint("such as: A=90 B=80 F=0, or A=900 B=800 F=0 points"),
         toggle("points", "Totals in points", policy.show_points),
-        percent_field("late", "Late penalty").value(&percent(late.deduct)).hint("% of the points per day or hour"),
+        percent_field("late", "Late penalty")
+            .value(&percent(late.deduct))
+            .hint("% of the points per day or hour")
+            .shown_if(move |_| is_simple),
         Field::choice("every", "… per", [("day", "day"), ("hour", "hour")])
-            .value(if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" }),
+            .value(if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" })
+            .shown_if(move |_| is_simple),
         percent_field("floor", "… minimum (%)")
             .value(&percent(late.floor))
-            .hint("the penalty stops at this score; empty: 0"),
+            .hint("the penalty stops at this score; empty: 0")
+            .shown_if(move |_| is_simple),
         Field::text("days", "Late days")
             .value(&policy.late_days.to_string())
             .hint("free late days per student in this course")
@@ -121,7 +134,7 @@ pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScre
         let Message::Policy(course, Ok(latest)) = message else { return None };
         Some(self::policy(course, latest))
     })
-    .note("The late policy applies to grades that you set from now on.")
+    .note(note)
     .on_success(|_, cx| cx.toast(Tone::Good, "Grading policy saved."))
 }
 
@@ -150,7 +163,7 @@ fn settings_fields(settings: &v1::AssignmentGroupSettings, assignments: &[v1::As
         toggle("bonus", "Bonus", settings.bonus).hint("adds to the total, and is never required"),
         Field::text("lowest", "Drop lowest").value(&settings.drop_lowest.to_string()).check(check_number),
         Field::text("highest", "Drop highest").value(&settings.drop_highest.to_string()).check(check_number),
-        Field::text("never", "Never drop")
+        Field::list("never", "Never drop")
             .value(&never_drop.join(" "))
             .hint("short names of assignments, such as: hw1 hw2"),
     ]

@@ -86,7 +86,7 @@ pub fn teams(course: &str, set: &str) -> FormScreen {
 pub fn items(course: &str) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "Questions").required().hint("QTI 1.2 as Canvas exports it (.zip), or Moodle's GIFT"),
-        Field::text("topics", "Topics").hint("of all of them, such as: loops, recursion"),
+        Field::list("topics", "Topics").hint("of all of them, such as: loops, recursion"),
         Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|level| (level, level))),
     ]);
     let course = course.to_owned();

@@ -187,7 +187,7 @@ fn is_typed(option: &str) -> bool {
 fn option_field(name: &'static str, allowances: &[&str]) -> Field {
     let typed = |label: &str, hint: &str| {
         let check = move |typed: &str| late_text::set_option(&mut v1::LateRule::default(), name, typed);
-        Field::text(name, label).hint(hint).check(check)
+        Field::list(name, label).hint(hint).check(check)
     };
     let allowance = |label: &str| {
         Field::choice(name, label, ["none", LATE_DAYS].iter().chain(allowances).map(|name| (*name, *name)))
@@ -219,9 +219,9 @@ fn settings_form(rules: &LateRules) -> FormScreen {
     let allowances: Vec<String> = policy.allowances.iter().map(|it| format!("{}={}", it.name, it.units)).collect();
     let form = Form::new([
         Field::text("days", "Late days").value(&policy.late_days.to_string()).check(check_number),
-        Field::text("allowances", "Other allowances").value(&allowances.join(" ")).hint("such as retakes=2 tokens=4"),
-        Field::text("weekend", "Weekend").value(&format_weekend(&days.weekend)),
-        Field::text("holidays", "Holidays")
+        Field::list("allowances", "Other allowances").value(&allowances.join(" ")).hint("such as retakes=2 tokens=4"),
+        Field::list("weekend", "Weekend").value(&format_weekend(&days.weekend)),
+        Field::list("holidays", "Holidays")
             .value(&format_holidays(&days.holidays))
             .hint("such as 2026-11-26 2026-12-21..2027-01-03"),
         reason(),

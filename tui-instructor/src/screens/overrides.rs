@@ -1,8 +1,8 @@
 //! The list and form for an assignment's extensions. An extension gives a student or section different dates, more
 //! attempts or more quiz time, or excuses them from the assignment.
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use jiff::{Span, Timestamp};
 use lectern_cli::section::{InSection, Section};
 use lectern_grading::late_text::parse_length;
 use lectern_items::{format_span, parse_span};
@@ -18,12 +18,12 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::course_form::zone_of;
-use super::fields::{check_number, number, reason, toggle};
+use super::fields::{check_number, earlier_date, number, reason, toggle};
 use super::form::{FieldError, FormScreen};
 use super::listing::{Listing, Rows};
 use super::words;
 use crate::actions::{self, DELETE};
-use crate::effects::{Change, Effect, Made, Message, Read};
+use crate::effects::{Change, Effect, Message, Read};
 use crate::model::{AssignmentRef, Model, names};
 use crate::program::Cx;
 
@@ -128,7 +128,10 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     fields.extend(settings_fields(&extension.settings.unwrap_or_default(), &assignment_settings(hw, model), &zone));
     let name = if is_new(extension) { String::new() } else { format!(" for {}", target_label(extension)) };
     let title = format!("Extension{name} in {}", hw.assignment);
-    let default_due = assignment_settings(hw, model).due_at_ms;
+    let defaults = assignment_settings(hw, model);
+    let own = extension.settings.unwrap_or_default();
+    let due = own.due.map_or(defaults.due_at_ms, |date| date.at_ms);
+    let closes = own.lock.map_or(defaults.lock_at_ms, |date| date.at_ms);
     let (rebuild_hw, before) = (hw.clone(), extension.clone());
     let (hw, extension) = (hw.clone(), extension.clone());
     FormScreen::new(title, "this", Form::new(fields), move |form| {
@@ -168,20 +171,8 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     })
     .zone(zone)
     .note("Excused work does not count. Leave everything empty to apply the assignment's own dates.")
-    .on_success(move |made, cx| {
-        if is_earlier_than_default(made, default_due) {
-            cx.toast(Tone::Bad, "Saved, but this due date is earlier than everyone else's.");
-        } else {
-            cx.toast(Tone::Good, "Extension saved.");
-        }
-    })
-}
-
-/// Returns whether the saved extension's due date is earlier than the assignment's regular due date.
-fn is_earlier_than_default(made: &Made, default_due: Option<i64>) -> bool {
-    let Made::SetOverride(set) = made else { return false };
-    let own = set.r#override.as_ref().and_then(|it| it.settings?.due?.at_ms);
-    own.zip(default_due).is_some_and(|(own, default)| own < default)
+    .confirm_if(move |form| earlier_date(form, "due", due).or_else(|| earlier_date(form, "lock", closes)))
+    .on_success(|_, cx| cx.toast(Tone::Good, "Extension saved."))
 }
 
 /// Returns whether the extension has no student or section yet.
@@ -228,16 +219,27 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
         );
         field
             .date_value(date.and_then(|date| date.at_ms), zone)
+            .current_date(date.map_or(default_ms, |date| date.at_ms))
             .hint(format!("+3d counts from now; empty: {default_label}"))
     };
+    let due = settings.due.map_or(defaults.due_at_ms, |date| date.at_ms);
     let never = |date: Option<v1::OverriddenDate>| date.is_some_and(|date| date.at_ms.is_none());
     let time = Some(settings.extra_seconds).filter(|seconds| *seconds > 0).map(format_span).unwrap_or_default();
     [
         toggle("excused", "Excused", settings.excused),
-        date(Field::date("due", "Due"), settings.due, defaults.due_at_ms),
-        Field::text("by", "Or more time")
+        Field::text("by", "More time")
             .hint("such as a week or 2d; moves the due and closing dates")
-            .check(|typed| parse_length(typed).map(|_| ())),
+            .check(|typed| parse_length(typed).map(|_| ()))
+            .explain(move |typed, ctx| {
+                let seconds = parse_length(typed).ok()?;
+                let after = lectern_cli::dates::shift(
+                    due?,
+                    Span::new().days(seconds / 86_400).seconds(seconds % 86_400),
+                    &ctx.zone,
+                )?;
+                Some(format!("{} becomes {}", ctx.time(due?), ctx.time_and_zone(after)))
+            }),
+        date(Field::date("due", "Or due on"), settings.due, defaults.due_at_ms),
         toggle("no-due", "No due date at all", never(settings.due)),
         date(Field::date("lock", "Closes"), settings.lock, defaults.lock_at_ms),
         toggle("no-lock", "Never closes", never(settings.lock)),

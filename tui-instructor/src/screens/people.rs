@@ -191,7 +191,7 @@ fn add_form(course: &str) -> FormScreen {
 
 /// Builds the field for the sections that a teaching assistant is limited to.
 fn section_limit_field(value: &str) -> Field {
-    Field::text("only", "Limit to sections").value(value).hint("for a TA, separated by commas; empty: all students")
+    Field::list("only", "Limit to sections").value(value).hint("for a TA, separated by commas; empty: all students")
 }
 
 fn section_limit(form: &Form) -> v1::SectionLimit {

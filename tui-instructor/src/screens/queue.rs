@@ -30,6 +30,7 @@ use crate::actions::{
     self, EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, SELECT_ROW,
     SIMILAR, STUDENT_PAGE, TESTS, UNGRADED,
 };
+use crate::builder::{self, BuilderScreen};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model, WorkRef, names};
 use crate::program::{Cx, Instructor};
@@ -399,6 +400,7 @@ impl Screen<Instructor> for QueueScreen {
                     cx.push(StudentScreen::new(&self.hw.course, student));
                 }
             }
+            actions::BUILD => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::Task)),
             FETCH_WORK => cx.push(batch::fetch_work(&self.hw)),
             SIMILAR => cx.push(super::similar::form(&self.hw)),
             TESTS => cx.push(CheckerScreen::new(self.hw.clone())),

@@ -23,7 +23,8 @@ use super::live_quiz::LiveQuizScreen;
 use super::section_filter::SectionFilter;
 use super::writing::ExternalEdit;
 use super::{quiz_form, words};
-use crate::actions::{self, EDIT, REGRADE_ITEM, SWITCH_RESULTS};
+use crate::actions::{self, EDIT, EDIT_TOML, REGRADE_ITEM, SWITCH_RESULTS};
+use crate::builder::{self, BuilderScreen};
 use crate::commands::item::first_line;
 use crate::commands::{format_share, format_two_decimals};
 use crate::effects::{Change, Effect, Made, Message, QuizResults, Read};
@@ -142,8 +143,8 @@ impl Screen<Instructor> for QuizScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            EDIT if self.results.value().is_none() => Some("The quiz is not loaded yet.".into()),
-            EDIT if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            EDIT_TOML if self.results.value().is_none() => Some("The quiz is not loaded yet.".into()),
+            EDIT_TOML if self.change.is_under_way() => Some("The last change is still being saved.".into()),
             OPEN if self.showing_attempts && self.attempts.selected().is_none() => {
                 Some("No attempt is selected.".into())
             }
@@ -166,7 +167,8 @@ impl Screen<Instructor> for QuizScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            EDIT => self.edit(cx),
+            EDIT => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::Rules)),
+            EDIT_TOML => self.edit(cx),
             SWITCH_RESULTS => self.showing_attempts = !self.showing_attempts,
             OPEN if self.showing_attempts => self.open(cx),
             OPEN | REGRADE_ITEM => self.regrade(cx),
@@ -219,7 +221,7 @@ impl Screen<Instructor> for QuizScreen {
                     self.settings = ExternalEdit::default();
                     cx.toast(
                         Tone::Good,
-                        format!("The question is worth {} points.", text::points(set.points_possible)),
+                        format!("The quiz is worth {}.", lectern_cli::text::with_points(set.points_possible)),
                     );
                     self.load(cx);
                 }

@@ -22,7 +22,7 @@ use crate::model::{AssignmentRef, Model};
 pub type SelectedQuestions = Rc<RefCell<Vec<u32>>>;
 
 /// The choices for when students see their scores or the right answers.
-const RESULTS_WHEN: [Choice<ResultsWhen>; 3] = [
+pub const RESULTS_WHEN: [Choice<ResultsWhen>; 3] = [
     ("attempt", "after each attempt", ResultsWhen::AfterAttempt),
     ("close", "when it closes", ResultsWhen::AfterClose),
     ("never", "never", ResultsWhen::Never),
@@ -34,7 +34,7 @@ pub fn create(course: &str, selected: &SelectedQuestions, model: &Model) -> Form
     let form = Form::new([
         Field::text("slug", "Short name").required().hint("such as quiz1; it never changes").check(check_slug),
         Field::text("title", "Title").required(),
-        Field::text("items", "Questions")
+        Field::list("items", "Questions")
             .required()
             .value(&items.join(" "))
             .hint("their numbers in the bank, in this order"),
@@ -67,12 +67,12 @@ pub fn create(course: &str, selected: &SelectedQuestions, model: &Model) -> Form
     })
     .zone(zone)
     .note(
-        "During an exam nobody can post, practise or ask the tutor. Press e on the quiz to change its other settings.",
+        "During an exam nobody can post, practise or ask the tutor. Press B on the quiz to change its other settings.",
     )
     .on_success(move |made, cx| {
         if let Made::SetQuiz(set) = made {
             selected.borrow_mut().clear();
-            let message = format!("Quiz created, for {} points.", text::points(set.points_possible));
+            let message = format!("Quiz created, for {}.", lectern_cli::text::with_points(set.points_possible));
             if is_uncounted.get() {
                 let why = "It does not count towards the course grade until you put it in a group.";
                 return cx.toast(Tone::Bad, format!("{message} {why}"));

@@ -169,7 +169,7 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
         let hint = format!("currently {before} of {}{basis}", points(regrade.points_possible));
         fields.push(Field::points("score", "New score").required().hint(hint));
     }
-    fields.push(Field::body("body", "Words").required().hint("for the student (Markdown)").rows(6));
+    fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(6));
     let (course, number, revision) = (thread.course_slug.clone(), thread.number, regrade.grade_revision);
     // Servers before 0.3 take only the score after the deduction.
     let is_before_deduction = regrade.entered_score.is_some();

@@ -17,7 +17,8 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 
 use super::writing::ExternalEdit;
-use crate::actions::{self, DELETE, EDIT};
+use crate::actions::{self, DELETE, EDIT, EDIT_TOML};
+use crate::builder::{self, BuilderScreen};
 use crate::commands::describe_rubric_change;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
@@ -54,14 +55,7 @@ impl RubricScreen {
 
     /// Builds the change that replaces the criteria. `base_revision` is the revision of the rubric that the user saw.
     fn set_criteria_change(&self, criteria: Vec<v1::Criterion>, base_revision: u64) -> Change {
-        Change::SetRubric(v1::SetRubricRequest {
-            course: self.hw.course.clone(),
-            assignment: self.hw.assignment.clone(),
-            criteria,
-            base_revision,
-            reason: String::new(),
-            lower: false,
-        })
+        Change::SetRubric(crate::commands::rubric::set_request(&self.hw, criteria, base_revision, String::new()))
     }
 
     fn edit(&mut self, cx: &mut Cx<'_>) {
@@ -110,8 +104,8 @@ impl Screen<Instructor> for RubricScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            EDIT | DELETE if self.rubric.value().is_none() => Some("The rubric is not loaded yet.".into()),
-            EDIT | DELETE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            EDIT_TOML | DELETE if self.rubric.value().is_none() => Some("The rubric is not loaded yet.".into()),
+            EDIT_TOML | DELETE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
             DELETE if self.criteria().is_empty() => Some("No rubric yet. Press e to write one.".into()),
             _ => None,
         }
@@ -121,9 +115,14 @@ impl Screen<Instructor> for RubricScreen {
         self.load(cx);
     }
 
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            EDIT => self.edit(cx),
+            EDIT => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::NewCriterion)),
+            EDIT_TOML => self.edit(cx),
             DELETE => self.confirm_remove(cx),
             REFRESH => self.load(cx),
             _ => return self.markdown.act(action),

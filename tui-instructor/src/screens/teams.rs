@@ -241,7 +241,7 @@ impl Teams {
 
     fn team_form(&self, team: Option<&v1::Team>) -> FormScreen {
         let existing = team.cloned().unwrap_or_default();
-        let members = Field::text("members", "Members").value(&usernames(&existing).join(" "));
+        let members = Field::list("members", "Members").value(&usernames(&existing).join(" "));
         let mut fields = vec![members.hint("usernames, with spaces")];
         if team.is_none() {
             fields.insert(0, Field::text("name", "Name").required());

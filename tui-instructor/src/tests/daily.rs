@@ -283,7 +283,10 @@ fn common_keys_are_consistent_across_screens() {
         let actions = SCOPES.iter().flat_map(lectern_tui_kit::action::Scope::actions);
         actions.filter(|action| action.keys.contains(&key)).map(|action| action.label).collect()
     };
-    assert_eq!([meanings("f"), meanings("c")], [BTreeSet::from(["feedback"]), BTreeSet::from(["criterion"])]);
+    assert_eq!(
+        [meanings("f"), meanings("c")],
+        [BTreeSet::from(["feedback"]), BTreeSet::from(["calendar", "criterion"])]
+    );
 }
 
 /// An existing key bindings file may use keys that have since become the defaults of other actions.
@@ -350,4 +353,19 @@ fn widening_terminal_loads_submission_preview() {
     program.advance_time(1_000);
     program.settle(|effect| fake.answer(effect));
     program.assert_hides("Loading the submission");
+}
+
+#[test]
+fn click_opens_a_tab() {
+    let (mut program, _) = start_and_press("enter");
+    super::click_on(&mut program, "6 Grades");
+    program.assert_shows("Gradebook");
+}
+
+#[test]
+fn open_threads_task_lists_only_those() {
+    let (mut program, mut fake) = start_and_press("2 /");
+    program.type_text("open thread");
+    keys(&mut program, &mut fake, "enter enter");
+    program.assert_shows("Unanswered threads");
 }

@@ -501,7 +501,7 @@ fn creates_edits_and_ends_extensions() {
     program.type_text("the lab was closed");
     program.keys("tab tab");
     program.type_text("Section A");
-    program.keys("tab tab");
+    program.keys("tab tab tab");
     program.type_text("2026-12-01 12:00");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -641,13 +641,17 @@ fn unsaved_form_is_kept_when_jumping_with_palette() {
 }
 
 #[test]
-fn warns_when_extension_shortens_deadline() {
-    for (due, expected) in [("+1h", "earlier than everyone else's"), ("+3d", "Extension saved.")] {
-        let (mut program, mut fake) = start_and_press("enter enter o tab");
-        program.type_text(due);
-        program.keys("shift-tab shift-tab");
-        program.type_text("illness");
+fn asks_before_extension_shortens_deadline() {
+    for (due, is_earlier) in [("+1h", true), ("+3d", false)] {
+        let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
+        super::fill(&mut program, &["illness", "", "", due]);
+        program.assert_shows(if is_earlier { "EARLIER than" } else { "later than" });
         keys(&mut program, &mut fake, "ctrl-s");
-        program.assert_shows(expected);
+        if is_earlier {
+            program.assert_shows("Take away");
+            assert!(fake.changes.is_empty());
+            keys(&mut program, &mut fake, "y");
+        }
+        program.assert_shows("Extension saved.");
     }
 }

@@ -259,7 +259,7 @@ fn saves_comments_and_feedback_with_scores() {
 #[test]
 fn typing_replaces_saved_adjustment() {
     let (mut program, mut fake) = open_rubric_grading();
-    keys(&mut program, &mut fake, "c c c + 2 ctrl-s x c Z + 3 ctrl-s + 4 ctrl-s");
+    keys(&mut program, &mut fake, "c c c + 2 ctrl-s [ c Z + 3 ctrl-s + 4 ctrl-s");
     let overall = fake.rubric.mark_requests.iter().filter_map(|request| request.overall.as_ref());
     assert_eq!(overall.map(|it| it.adjustment).collect::<Vec<_>>(), [2 * POINT, 3 * POINT, 4 * POINT]);
 }
@@ -465,4 +465,32 @@ fn written_quiz_answers_are_graded_like_rubric_criteria() {
     };
     let marks: Vec<_> = request.marks.iter().map(|it| (&*it.criterion, it.points, &*it.comment)).collect();
     assert_eq!(marks, [("item-7", Some(2 * POINT), "An example is missing.")]);
+}
+
+#[test]
+fn arrows_move_in_the_focused_panel() {
+    let (mut program, mut fake) = open_rubric_grading();
+    keys(&mut program, &mut fake, "up 1 down left down down right 2 ctrl-s");
+    assert_eq!(
+        last_saved_marks(&fake).1,
+        [("right".into(), vec!["all".into()], None), ("style".into(), vec!["twice".into()], None)]
+    );
+}
+
+#[test]
+fn clicks_score_and_save() {
+    let (mut program, mut fake) = open_rubric_grading();
+    program.size = (120, 40);
+    for text in ["For most inputs", "Style", "Unclear names", "Press f"] {
+        super::click_on(&mut program, text);
+    }
+    program.type_text("Good");
+    super::click_on(&mut program, &super::fake::person(2).name);
+    program.settle(|effect| fake.answer(effect));
+    program.assert_shows("3 of 20");
+    assert_eq!(
+        last_saved_marks(&fake).1,
+        [("right".into(), vec!["most".into()], None), ("style".into(), vec!["names".into()], None)]
+    );
+    assert_eq!(fake.rubric.mark_requests[0].overall.as_ref().unwrap().feedback, "Good");
 }

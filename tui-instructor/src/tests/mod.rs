@@ -2,6 +2,7 @@
 //! resulting effects and rendered screens.
 
 mod attempts;
+mod builder;
 mod checks;
 mod classroom;
 mod consent;
@@ -20,6 +21,7 @@ mod quizzes;
 mod random;
 mod situations;
 mod slow;
+mod tasks;
 mod teams;
 mod writing;
 
@@ -73,5 +75,21 @@ fn keys(program: &mut Harness<Instructor>, fake: &mut Fake, keys: &str) {
     for key in keys.split_whitespace() {
         program.keys(key);
         program.settle(|effect| fake.answer(effect));
+    }
+}
+
+/// Clicks the first place on the screen that shows `text`.
+fn click_on(program: &mut Harness<Instructor>, text: &str) {
+    let screen = program.screen();
+    let found = (0..).zip(screen.lines()).find_map(|(row, line)| Some((row, line[..line.find(text)?].chars().count())));
+    let (row, column) = found.unwrap_or_else(|| panic!("`{text}` is not on the screen:\n{screen}"));
+    program.click(u16::try_from(column).unwrap(), row);
+}
+
+/// Types each text, and presses tab after it.
+fn fill(program: &mut Harness<Instructor>, texts: &[&str]) {
+    for text in texts {
+        program.type_text(text);
+        program.keys("tab");
     }
 }

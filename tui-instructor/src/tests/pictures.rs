@@ -99,6 +99,12 @@ fn renders_student_gradebook_and_assignment_screens() {
 }
 
 #[test]
+fn renders_builder() {
+    snapshot_states_with(with_rubric, "builder", "enter B");
+    snapshot_ready("question_form", "enter b e");
+}
+
+#[test]
 fn renders_work_to_grade() {
     snapshot_states("waiting", "w");
 }
@@ -427,6 +433,7 @@ fn guide_screenshots_are_up_to_date() {
         ("instructor-home", (100, 28), ""),
         ("student-page", (100, 24), "enter 6 I"),
         ("grading", (100, 26), "enter enter enter 1 2"),
+        ("builder", (110, 20), "enter B j j"),
         ("submissions", (120, 20), "enter enter"),
         ("gradebook", (100, 18), "enter 6 e 7 . 5"),
     ] {

@@ -13,8 +13,8 @@ use crate::screens::quiz::QuizScreen;
 #[test]
 fn creates_quiz_from_selected_questions() {
     let (mut program, mut fake) = start_and_press("enter b z");
-    program.assert_shows("Select questions with space first.");
-    keys(&mut program, &mut fake, "j m g m m z");
+    program.assert_shows("The questions come next.");
+    keys(&mut program, &mut fake, "esc j m g m m z");
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
@@ -28,7 +28,7 @@ fn creates_quiz_from_selected_questions() {
     assert_eq!((items, asked.time_limit_seconds), (vec![1], 2_700), "marking an item twice deselects it");
     program.assert_shows("Quiz created, for 4 points.");
     keys(&mut program, &mut fake, "z");
-    program.assert_shows("Select questions with space first.");
+    program.assert_shows("The questions come next.");
 }
 
 #[test]

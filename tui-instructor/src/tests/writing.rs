@@ -28,9 +28,9 @@ fn hw() -> AssignmentRef {
     AssignmentRef { course: "cs101".into(), assignment: "hw1".into() }
 }
 
-/// Presses `e` to open the external editor. Returns the editor request and its initial text.
+/// Presses `E` to open the external editor. Returns the editor request and its initial text.
 fn open_editor(program: &mut Harness<Instructor>) -> (Issued<Instructor>, String) {
-    program.keys("e");
+    program.keys("E");
     let editor = program.take_kit().expect("an editor is open");
     let Work::Kit(KitWork::Edit { text, .. }) = &editor.work else { panic!("{editor:?}") };
     let text = text.clone();
@@ -95,7 +95,7 @@ fn change_title(message: &mut Message) {
 
 #[test]
 fn immediate_second_save_still_shows_conflict() {
-    let (mut program, mut fake) = start_and_press("enter e");
+    let (mut program, mut fake) = start_and_press("enter e end");
     program.type_text("!");
     save_with_conflict(&mut program);
     let again = save(&mut program);
@@ -108,7 +108,7 @@ fn immediate_second_save_still_shows_conflict() {
 
 #[test]
 fn conflict_notice_survives_second_reload() {
-    let (mut program, mut fake) = start_and_press("enter e");
+    let (mut program, mut fake) = start_and_press("enter e end");
     program.type_text("!");
     save_with_conflict(&mut program);
     save_with_conflict(&mut program);
@@ -119,7 +119,7 @@ fn conflict_notice_survives_second_reload() {
 
 #[test]
 fn assignment_form_merges_concurrent_changes() {
-    let (mut program, mut fake) = start_and_press("enter e");
+    let (mut program, mut fake) = start_and_press("enter e end");
     program.type_text("!");
     save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, |message| {
@@ -138,7 +138,7 @@ fn assignment_form_merges_concurrent_changes() {
 
 #[test]
 fn dates_are_kept_when_time_zone_is_changed_concurrently() {
-    let (mut program, mut fake) = start_and_press("enter e");
+    let (mut program, mut fake) = start_and_press("enter e end");
     program.type_text("!");
     program.change(event(v1::EventKind::Course));
     settle_altered(&mut program, &mut fake, |message| {
@@ -181,7 +181,7 @@ fn policy_and_group_forms_merge_concurrent_changes() {
     };
     let policy = request.policy.unwrap_or_default();
     assert_eq!((request.revision, policy.late_days, policy.late.is_some()), (5, 3, true));
-    let Change::UpdateAssignmentGroup(request) = resave_after_conflict("enter 6 w e", "!", changed) else {
+    let Change::UpdateAssignmentGroup(request) = resave_after_conflict("enter 6 w e end", "!", changed) else {
         panic!("the group is not saved")
     };
     assert_eq!((request.revision, request.settings.unwrap_or_default().name), (6, "Homework!".into()));
@@ -206,7 +206,7 @@ fn comment_on_regrade_is_kept_after_a_grade_conflict() {
 
 #[test]
 fn course_form_preserves_concurrent_syllabus_edit() {
-    let change = resave_after_conflict("enter S tab", "!", |message| {
+    let change = resave_after_conflict("enter S tab end", "!", |message| {
         if let Message::Course(Ok(course)) = message {
             (course.revision, course.syllabus) = (3, "Loops and proofs.".into());
         }

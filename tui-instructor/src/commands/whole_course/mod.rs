@@ -11,7 +11,7 @@
 //! is made with ordinary calls, so an interrupted run can be repeated.
 
 mod apply;
-mod bundles;
+pub mod bundles;
 mod copy;
 mod create;
 mod directory;

@@ -24,7 +24,7 @@ pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
         is_hidden_while_empty,
     };
     let assignment = |column: &v1::GradebookColumn| GridColumn {
-        title: text::clean(&column.slug),
+        title: format!("{}/{}", text::clean(&column.slug), text::points(column.points_possible)),
         max_value: column.points_possible,
         format_mean: words::rounded,
         is_hidden_while_empty: false,

@@ -161,6 +161,7 @@ impl GradingScreen {
 
     /// Handles a key press when grading with a rubric.
     pub(super) fn handle_rubric_key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
+        self.reads_work = false;
         let work_ref = self.work_ref();
         if matches!(self.marking.focus, Focus::Adjustment) {
             return self.handle_adjustment_key(&work_ref, key, cx);

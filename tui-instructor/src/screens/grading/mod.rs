@@ -10,6 +10,7 @@ mod lateness;
 mod lines;
 mod marking;
 mod parts;
+mod pointer;
 mod preview;
 mod rubric;
 mod saving;
@@ -17,7 +18,7 @@ mod students;
 mod team;
 mod view;
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
@@ -82,6 +83,10 @@ pub struct GradingScreen {
     /// The editor's revision at the time its text was last copied to the grading session.
     synced_revision: u64,
     marking: Marking,
+    /// Whether the submission has the focus instead of the rubric.
+    reads_work: bool,
+    /// What can be clicked. Set while drawing.
+    targets: RefCell<Vec<(Rect, pointer::Target)>>,
     /// True if the next draw should scroll to the student's answer for the selected quiz question.
     scroll_to_answer: Cell<bool>,
     /// The line selected for a line comment.
@@ -117,6 +122,8 @@ impl GradingScreen {
             edit_base: GradeInput::default(),
             synced_revision: 0,
             marking: Marking::default(),
+            reads_work: false,
+            targets: RefCell::default(),
             scroll_to_answer: Cell::new(true),
             selected_line: None,
             line_comment_edit: None,
@@ -406,6 +413,10 @@ impl Screen<Instructor> for GradingScreen {
             GRADE_BY_CRITERION => self.toggle_across_students(cx),
             GRADE_INDIVIDUALLY => self.toggle_individual_grade(cx),
             WAIVE => self.toggle_waived(cx),
+            actions::SWITCH_PANEL => {
+                self.reads_work = !self.is_work_focused();
+                self.selected_line = None;
+            }
             SELECT_LINE => self.toggle_line_selection(),
             SAVED_COMMENTS => {
                 let draft = if self.writing { self.feedback.text() } else { String::new() };
@@ -464,7 +475,12 @@ impl Screen<Instructor> for GradingScreen {
                 self.release_hold(cx);
                 return false;
             }
-            _ => return self.feedback.act(action) || self.move_line(action) || self.scroll.act(action),
+            _ => {
+                return self.feedback.act(action)
+                    || self.move_line(action)
+                    || self.move_in_rubric(action, cx.model)
+                    || self.scroll.act(action);
+            }
         }
         true
     }
@@ -499,9 +515,10 @@ impl Screen<Instructor> for GradingScreen {
         }
     }
 
-    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
         if !(self.writing && self.feedback.mouse(event).was_used()) {
             self.scroll.mouse(event);
+            self.click(event, cx);
         }
     }
 
@@ -592,6 +609,7 @@ impl Screen<Instructor> for GradingScreen {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        self.targets.borrow_mut().clear();
         self.view_all(model, area, canvas);
     }
 }

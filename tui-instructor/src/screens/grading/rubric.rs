@@ -11,6 +11,7 @@ use ratatui::text::{Line, Span};
 
 use super::GradingScreen;
 use super::marking::Focus;
+use super::pointer::Target;
 use super::view::state_lines;
 use crate::model::sheet::{Mark, Sheet};
 use crate::model::{Model, WorkRef};
@@ -58,6 +59,18 @@ impl GradingScreen {
         let end =
             self.criterion(model).map_or(selected_row + 2, |it| selected_row + 2 + it.levels.len()).min(lines.len());
         let skipped = end.saturating_sub(height).min(selected_row);
+        // Each criterion has one row. The selected one is followed by its levels, and then by its details.
+        let levels = self.criterion(model).map_or(0, |it| it.levels.len());
+        let inserted = lines.len() - rubric.criteria.len() - 1;
+        for (row, at) in below.rows().zip(skipped..lines.len()) {
+            let target = match at.checked_sub(selected_row + 1) {
+                None => Target::Criterion(at),
+                Some(level) if level < levels => Target::Level(level),
+                Some(detail) if detail < inserted => Target::Score,
+                Some(_) => Target::Criterion(at - inserted),
+            };
+            self.clickable(row, target);
+        }
         canvas.lines(below, lines.into_iter().skip(skipped));
     }
 

@@ -12,6 +12,7 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::parts::{self, Part, Row};
+use super::pointer::Target;
 use super::students::{self, grade_status, status_counts_line, status_style, status_symbol};
 use super::{GradingScreen, words};
 use crate::effects::{FileText, MAX_SHOWN_FILES, Work};
@@ -60,7 +61,8 @@ impl GradingScreen {
             self.student_index + 1,
             self.students.len()
         );
-        let inner = canvas.pane(area, &heading, !self.writing && self.selected_line.is_some());
+        let inner = canvas.pane(area, &heading, !self.writing && self.is_work_focused());
+        self.clickable(area, Target::Work);
         let not_loaded = Remote::default();
         let work = self.viewed_attempt(model).unwrap_or(&not_loaded);
         let Some(content_area) = placeholders::draw_load_state(work, "the submission", inner, canvas) else { return };
@@ -97,7 +99,13 @@ impl GradingScreen {
         }
         let parts = parts::list(work);
         if !parts.is_empty() {
-            header.push(tabs(work, &parts, self.part, canvas.ctx));
+            let tabs = tabs(work, &parts, self.part, canvas.ctx);
+            let mut tab = Rect { width: 0, ..content_area.rows().nth(header.len()).unwrap_or_default() };
+            for (at, span) in tabs.spans.iter().enumerate() {
+                tab = Rect { x: tab.right(), width: u16::try_from(span.width()).unwrap_or(0), ..tab };
+                self.clickable(tab.intersection(content_area), Target::File(at));
+            }
+            header.push(tabs);
         }
         header.extend(self.prompt_lines(model, content_area.width, usize::from(content_area.height / 3), canvas.ctx));
         let rows = u16::try_from(header.len()).unwrap_or(u16::MAX).min(content_area.height);
@@ -252,7 +260,8 @@ impl GradingScreen {
             (None, None) if self.work(model).is_some_and(|work| work.submission.late) => "Score before deductions",
             (None, None) => "Score",
         };
-        let inner = canvas.pane(score, title, !self.writing && self.selected_line.is_none());
+        let inner = canvas.pane(score, title, !self.writing && !self.is_work_focused());
+        self.clickable(score, Target::Score);
         if rubric.is_some() {
             self.view_rubric(model, &work_ref, inner, canvas);
         } else {
@@ -296,7 +305,11 @@ impl GradingScreen {
                 lines.push(Line::styled("frozen: the current rules give less", ctx.theme.warn));
             }
             if !grade.grade_matches_current_submission {
-                lines.push(Line::styled(format!("graded attempt {}", grade.attempt), ctx.theme.warn));
+                let graded = match grade.attempt {
+                    0 => "graded before any submission".into(),
+                    attempt => format!("graded attempt {attempt}"),
+                };
+                lines.push(Line::styled(graded, ctx.theme.warn));
             }
         }
         lines.into_iter().flat_map(|line| text::wrapped(&line.to_string(), width, line.style)).collect()
@@ -338,6 +351,7 @@ impl GradingScreen {
             _ => "Feedback",
         };
         let inner = canvas.pane(area, title, self.writing);
+        self.clickable(area, Target::Feedback);
         if self.writing {
             return self.feedback.view(inner, canvas, true);
         }
@@ -361,6 +375,7 @@ impl GradingScreen {
         let first = self.student_index.saturating_sub(height / 2).min(self.students.len().saturating_sub(height));
         for (row, at) in rows.rows().zip(first..self.students.len()) {
             let Some(work_ref) = self.work_ref_at(at) else { continue };
+            self.clickable(row, Target::Student(at));
             let status = model.grading.grade_state(&work_ref);
             let score = students::score_label(&model.grading, &work_ref);
             // Leave room for the pointer, the status symbol and one column of padding before the border.

@@ -65,7 +65,7 @@ impl Task {
         match (self.kind, self.assignment.clone()) {
             (Kind::Extensions, _) => cx.push(screen_of(TimeRequests::new(course))),
             (Kind::LateWork, _) => cx.push(CourseScreen::new(course, Section::Requests)),
-            (Kind::Threads, _) => cx.push(CourseScreen::new(course, Section::Threads)),
+            (Kind::Threads, _) => cx.push(CourseScreen::open_threads(course)),
             (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
             (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment)),

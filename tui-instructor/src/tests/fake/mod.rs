@@ -23,13 +23,14 @@ use data::{
     library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
 };
 
+use crate::builder::blueprint::Blueprint;
 use crate::commands::checker::RerunStatus;
 use crate::commands::similar::Comparison;
 use crate::diff::{Base, Diff, FileDiff};
 use crate::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
 use crate::end_of_term::{Posted, Report, Sources};
 use crate::grade_drafts::Drafts;
-use crate::model::WorkRef;
+use crate::model::{AssignmentRef, WorkRef};
 use teams::{team_sets, teams};
 
 pub use data::{PAGE_SIZE, grade_from_request, me, person};
@@ -167,6 +168,7 @@ impl Fake {
             Read::Directory(course) => Message::Directory(course.clone(), Ok(daily::directory(course, self.students))),
             Read::Student(..) => Message::Student(Ok(Box::new(daily::student(busy)))),
             Read::Assignment(_) => Message::Assignment(Ok(assignments().remove(0))),
+            Read::Blueprint(hw) => Message::Blueprint(Ok(Box::new(self.blueprint(hw)))),
             Read::People(_) => Message::People(Ok(if busy { people(self.students) } else { Vec::new() })),
             Read::Submissions(hw) => {
                 let rows = if busy { self.submissions() } else { Vec::new() };
@@ -274,6 +276,32 @@ impl Fake {
         vec![message]
     }
 
+    /// Returns a quiz for `quiz1`, and otherwise an assignment with the tests that were written last.
+    pub fn blueprint(&self, hw: &AssignmentRef) -> Blueprint {
+        let assignment = v1::Assignment { slug: hw.assignment.clone(), ..assignments().remove(0) };
+        if hw.assignment == "quiz1" {
+            return Blueprint {
+                assignment,
+                quiz: Some(quizzes::results().quiz),
+                bank: quizzes::items(),
+                ..Default::default()
+            };
+        }
+        let mut found =
+            Blueprint { assignment, rubric: self.rubric.rubric.clone(), tests: Some(Vec::new()), ..Default::default() };
+        for change in &self.changes {
+            if let Change::WriteTests { tests, request } = change {
+                found.tests = Some(tests.clone());
+                found.checker = Some(v1::Checker {
+                    settings: request.settings.clone(),
+                    total: request.total.unwrap_or(0),
+                    ..Default::default()
+                });
+            }
+        }
+        found
+    }
+
     fn report(&self) -> Report {
         let mut book = gradebook(self.students, "");
         for row in &mut book.rows {
@@ -360,7 +388,7 @@ const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\np
 #[allow(clippy::too_many_lines, reason = "one arm for each change")]
 fn change_result(change: &Change) -> Made {
     match change {
-        Change::Several(_) => Made::Several(None),
+        Change::Several(_) | Change::AddQuestion(..) => Made::Several(None),
         Change::Excuse { .. } | Change::Duplicate(_) | Change::FetchWork(..) => Made::Summary("Done.".into()),
         Change::SetScore(typed) => Made::SetGrade(v1::SetGradeResponse {
             grade: Some(v1::Grade { score: typed.score, revision: typed.base_revision + 1, ..Default::default() }),
@@ -452,7 +480,7 @@ fn change_result(change: &Change) -> Made {
         Change::RerunChecks(_) => Made::RerunChecks(v1::RerunChecksResponse::default()),
         Change::CreateThread(_) => Made::CreateThread(v1::CreateThreadResponse::default()),
         Change::SaveFile { path, .. } => Made::SaveFile(path.clone()),
-        Change::SetTests { .. } => Made::SetTests(Vec::new()),
+        Change::SetTests { .. } | Change::WriteTests { .. } => Made::SetTests(Vec::new()),
         Change::SetRubric(_) => {
             Made::SetRubric(v1::SetRubricResponse { rubric: Some(rubrics::rubric()), changed: 2, more: false })
         }

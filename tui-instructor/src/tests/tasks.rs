@@ -1,0 +1,65 @@
+//! Tests for starting tasks from the finder.
+
+use lectern_tui_kit::testkit::Harness;
+
+use super::fake::Fake;
+use super::{keys, start_and_press};
+use crate::places::QUIZ;
+use crate::program::Instructor;
+use crate::tasks::TASKS;
+
+fn find(query: &str) -> (Harness<Instructor>, Fake) {
+    let (mut program, fake) = start_and_press("enter 2 :");
+    program.type_text(query);
+    (program, fake)
+}
+
+#[test]
+fn everyday_words_find_their_task() {
+    for (query, title) in [
+        ("rubric", "Edit a rubric"),
+        ("attendance", "Take attendance"),
+        ("new quiz", "Create a quiz"),
+        ("upload", "Upload a material"),
+        ("publish", "Publish or hide"),
+        ("export", "Export the gradebook"),
+        ("tests", "Edit tests"),
+        ("release the marks", "Post grades"),
+    ] {
+        find(query).0.assert_shows(&format!("▸ {title}"));
+    }
+}
+
+#[test]
+fn task_asks_for_its_place_and_waits_for_the_screen() {
+    let (mut program, mut fake) = find("post grades for hw1");
+    program.assert_shows("$ lectern-instructor grade post COURSE/ASSIGNMENT");
+    program.keys("enter");
+    program.assert_shows("Post grades: which assignment?");
+    program.assert_shows("$ lectern-instructor grade post cs101/hw1");
+    keys(&mut program, &mut fake, "enter");
+    program.assert_shows("Post the grades of hw1");
+}
+
+/// Otherwise a late dialog could take a `y` that was meant for something else.
+#[test]
+fn key_cancels_the_waiting_action() {
+    let (mut program, mut fake) = find("post grades hw1");
+    program.keys("enter enter");
+    keys(&mut program, &mut fake, "j");
+    program.assert_hides("Post the grades of");
+}
+
+#[test]
+fn every_task_starts_without_saving() {
+    for task in TASKS.iter().filter(|task| task.needs != QUIZ) {
+        let (mut program, mut fake) = find(task.title);
+        keys(&mut program, &mut fake, "enter");
+        if program.screen().contains(": which ") {
+            keys(&mut program, &mut fake, "enter");
+        }
+        program.assert_hides(": which ");
+        program.assert_hides("close this screen first");
+        assert_eq!(fake.changes, [], "{}", task.title);
+    }
+}
