@@ -3,6 +3,8 @@
 //! Without a subcommand, the program opens the full-screen interface. Most subcommands have the form `noun verb`, and a
 //! few are single words, such as `submit`, `next` and `status`.
 
+mod help;
+
 use std::path::PathBuf;
 use std::str::FromStr;
 
@@ -14,13 +16,14 @@ use lectern_cli::{
     assignment, calendar, format, material, notification, quiz, receipt, search, shared::SharedCommand, ssh, team,
     threads, tutor,
 };
-use lectern_tui_kit::guide::GuideCommand;
+use lectern_tui_kit::guide::{GuideCommand, WithHelp as _};
 use lectern_tui_kit::settings::TuiArgs;
 
 /// Lectern for students: courses, assignments, submissions and grades in the terminal. Without a subcommand it opens
 /// full screen.
 #[derive(Parser, Debug)]
 #[command(name = "lectern-student", version, about, long_about = None, propagate_version = true)]
+#[command(with_help = &help::HELP)]
 pub struct Cli {
     /// Options that apply to every subcommand.
     #[command(flatten)]
@@ -44,7 +47,7 @@ pub enum Command {
     Guide(GuideCommand),
     /// List what is due next.
     Next,
-    /// Show your courses, what is due, what is unread, and your latest grades.
+    /// Show your courses, due work, unread items and latest grades.
     Status,
     /// List dates, or export them to your calendar.
     #[command(subcommand)]
@@ -54,34 +57,34 @@ pub enum Command {
     /// List notifications, and mark them as read.
     #[command(subcommand)]
     Notification(notification::NotificationCommand),
-    /// Your courses.
+    /// Join a course, list yours, or read a syllabus.
     #[command(subcommand)]
     Course(CourseCommand),
-    /// Lecture notes, readings and other files.
+    /// Read and download lecture notes and other files.
     #[command(subcommand)]
     Material(material::ReadCommand),
     /// Save your courses' materials in a folder, to read them offline.
     ///
     /// Run it again to get new materials.
     Mirror(MirrorArgs),
-    /// Save everything that the server stores about you: account, work, grades and questions.
+    /// Download everything that the server stores about you.
     OwnData(OwnDataArgs),
-    /// Assignments and their dates.
+    /// Read assignments and their dates, and download their files.
     #[command(subcommand)]
     Assignment(AssignmentCommand),
-    /// Quizzes and exams.
+    /// Take quizzes and exams, and see your results.
     #[command(subcommand)]
     Quiz(QuizCommand),
-    /// Teams that submit together.
+    /// Join or leave a team that submits together.
     #[command(subcommand)]
     Team(TeamCommand),
     /// Practise with questions at your level.
     #[command(subcommand)]
     Practice(PracticeCommand),
-    /// Your mastery of each topic, from quizzes, practice and assignments.
+    /// See how well you know each topic.
     #[command(subcommand)]
     Mastery(MasteryCommand),
-    /// Drafts, saved on the server with their revisions.
+    /// Save drafts on the server, and get earlier revisions back.
     #[command(subcommand)]
     Draft(DraftCommand),
     /// Create a folder for an assignment, with its files.
@@ -91,19 +94,19 @@ pub enum Command {
     /// If the server does not answer, your work is queued on this machine. If the assignment has closed, your work
     /// becomes a late-work request. In both cases the work is NOT submitted, and the exit code is 5.
     Submit(SubmitArgs),
-    /// Your submissions.
+    /// See what you submitted, and choose which attempt counts.
     #[command(subcommand)]
     Submission(SubmissionCommand),
-    /// Results of automatic tests.
-    #[command(subcommand)]
+    /// Run the automatic tests, and find out why one fails.
+    #[command(subcommand, name = "test", alias = "check")]
     Check(CheckCommand),
-    /// Work that is queued on this machine. It is NOT submitted.
+    /// Send work that is queued on this machine and NOT submitted.
     #[command(subcommand)]
     Outbox(OutboxCommand),
-    /// Signed receipts of your submissions.
+    /// Download and verify the signed receipts of your submissions.
     #[command(subcommand)]
     Receipt(ReceiptCommand),
-    /// Your grades and feedback.
+    /// See your grades and feedback, and try what-if scores.
     #[command(subcommand)]
     Grade(GradeCommand),
     /// Ask for a regrade.
@@ -118,21 +121,26 @@ pub enum Command {
     /// Ask for an extension before the due date.
     #[command(subcommand)]
     Extend(ExtendCommand),
-    /// Late-work requests: work that you sent after an assignment closed.
+    /// List the work that you sent after an assignment closed.
     #[command(subcommand, name = "late-work", alias = "extension")]
     Extension(ExtensionCommand),
     /// Ask the course's staff or the tutor.
     Ask(tutor::AskArgs),
-    /// Questions and their answers.
+    /// Ask the tutor, which answers from the course's pages.
+    ///
+    /// This is short for `ask --tutor`. The staff can read what you ask.
+    #[command(mut_arg("tutor", |option| option.hide(true)))]
+    Tutor(tutor::AskArgs),
+    /// Read and answer the questions in a course.
     #[command(subcommand)]
     Thread(ThreadCommand),
-    /// Announcements.
+    /// Read what the staff have announced.
     #[command(subcommand)]
     Announcement(threads::AnnouncementCommand),
     /// Choose which kinds of mail you get.
     #[command(subcommand)]
     Mail(lectern_cli::mail::MailCommand),
-    /// Your public keys for ssh.
+    /// Manage your public keys for ssh.
     #[command(subcommand)]
     Key(ssh::KeyCommand),
     /// Print changes as they happen, until interrupted.
@@ -177,6 +185,7 @@ pub enum AssignmentCommand {
     #[command(flatten)]
     Read(assignment::ReadCommand),
     /// Save an assignment's attached files.
+    #[command(name = "download", alias = "fetch")]
     Fetch {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -405,6 +414,7 @@ pub enum SubmissionCommand {
         attempt: u32,
     },
     /// Save the files of an attempt.
+    #[command(name = "download", alias = "fetch")]
     Fetch {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -463,7 +473,7 @@ pub enum CheckCommand {
     Run(RunArgs),
 }
 
-/// The arguments of `check run`.
+/// The arguments of `test run`.
 #[derive(Args, Debug)]
 pub struct RunArgs {
     /// The assignment, such as `cs101/hw3`. Optional in a folder that `start` created.
@@ -487,7 +497,7 @@ pub struct RunArgs {
     pub exit_code: bool,
 }
 
-/// The arguments of `check why`.
+/// The arguments of `test why`.
 #[derive(Args, Debug)]
 pub struct WhyArgs {
     /// The assignment, such as `cs101/hw3`.
@@ -519,6 +529,7 @@ pub enum OutboxCommand {
         id: Option<String>,
     },
     /// Delete queued work without submitting it.
+    #[command(name = "delete", alias = "discard")]
     Discard {
         /// The id that `outbox list` shows.
         id: String,
@@ -534,6 +545,7 @@ pub enum ReceiptCommand {
     #[command(flatten)]
     Shared(receipt::ReceiptCommand),
     /// Get a receipt from the server, and save it.
+    #[command(name = "download", alias = "save")]
     Save {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -583,6 +595,7 @@ pub enum GradeCommand {
         assignment: AssignmentRef,
     },
     /// Save the files that came with a grade.
+    #[command(name = "download", alias = "fetch")]
     Fetch {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

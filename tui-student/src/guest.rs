@@ -77,6 +77,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Extend(_)
         | Command::Extension(_)
         | Command::Ask(_)
+        | Command::Tutor(_)
         | Command::Thread(_)
         | Command::Announcement(_)
         | Command::Mail(_)

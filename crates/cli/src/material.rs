@@ -28,6 +28,7 @@ pub enum ReadCommand {
         pages: PagesArg,
     },
     /// Download and verify a material's file.
+    #[command(name = "download", alias = "save")]
     Save {
         /// The material, such as `cs101/notes`.
         material: AssignmentRef,

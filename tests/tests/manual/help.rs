@@ -45,7 +45,8 @@ impl Help {
         };
         let mut lines = rest.lines().map(str::trim_end).peekable();
         while let Some(heading) = lines.next_if(|line| is_heading(line)) {
-            let entries = if heading == "Commands:" { &mut help.commands } else { &mut help.options };
+            let entries =
+                if heading.to_lowercase().ends_with("commands:") { &mut help.commands } else { &mut help.options };
             while let Some(line) = lines.next_if(|line| line.is_empty() || line.starts_with(' ')) {
                 add_line(entries, line);
             }

@@ -25,6 +25,7 @@ pub enum AccountCommand {
         user: String,
     },
     /// Change an account.
+    #[command(name = "edit", alias = "update")]
     Update(UpdateAccountArgs),
     /// Import accounts from a `users.csv` in Canvas's SIS format.
     ///
@@ -206,7 +207,7 @@ pub struct CreateAccountArgs {
     pub runner: bool,
 }
 
-/// Arguments of `account update`.
+/// Arguments of `account edit`.
 #[derive(Args, Debug)]
 pub struct UpdateAccountArgs {
     /// Username or id.

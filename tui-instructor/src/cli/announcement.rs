@@ -11,6 +11,7 @@ pub enum AnnouncementCommand {
     #[command(flatten)]
     Read(threads::AnnouncementCommand),
     /// Post an announcement to a course.
+    #[command(name = "create", alias = "post")]
     Post {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -27,6 +28,7 @@ pub enum AnnouncementCommand {
     /// Change an announcement.
     ///
     /// People who have already read it are not notified again.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -39,7 +41,8 @@ pub enum AnnouncementCommand {
         #[arg(long)]
         body: Option<String>,
     },
-    /// Remove an announcement.
+    /// Delete an announcement.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -87,13 +87,13 @@ pub struct SettingsArgs {
     #[arg(long, value_parser = format::parse_points)]
     pub points: Option<i64>,
     /// When it opens: `2026-10-01 08:00`, `+1d`, or `none`.
-    #[arg(long)]
+    #[arg(long = "opens", alias = "unlock", value_name = "OPENS")]
     pub unlock: Option<String>,
     /// When it is due: `fri`, `Jan 19 17:00` or `2026-10-12 23:59`. 23:59 means 23:59:59.
     #[arg(long)]
     pub due: Option<String>,
     /// When it closes. Later work becomes a late-work request.
-    #[arg(long)]
+    #[arg(long = "closes", alias = "lock", value_name = "CLOSES")]
     pub lock: Option<String>,
     /// The deadline for regrade requests; `none` allows them until the course ends.
     #[arg(long)]
@@ -167,6 +167,7 @@ pub enum AssignmentCommand {
         attachments: Vec<PathBuf>,
     },
     /// Change an assignment.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -219,7 +220,8 @@ pub enum AssignmentCommand {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
-    /// Remove an assignment that has no submissions.
+    /// Delete an assignment that has no submissions.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -59,7 +59,7 @@ impl FromStr for CriterionArg {
 pub struct TestsArgs {
     /// A zip or a folder with the tests; by default the current tests are kept.
     pub bundle: Option<PathBuf>,
-    /// A zip or a folder with public tests. Students can read all its files, and run the tests with `check run`.
+    /// A zip or a folder with public tests. Students can read all its files, and run the tests with `test run`.
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
     /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
@@ -238,7 +238,8 @@ pub enum CheckerCommand {
         #[command(flatten)]
         preview: PreviewArgs,
     },
-    /// Remove the tests. Grades are kept.
+    /// Delete the tests. Grades are kept.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

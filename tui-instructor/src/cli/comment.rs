@@ -12,6 +12,7 @@ pub enum CommentCommand {
         course: CourseArg,
     },
     /// Save a comment to use it again.
+    #[command(name = "create", alias = "keep")]
     Keep {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -35,6 +35,7 @@ pub enum CourseCommand {
     /// Students see it after `course publish`.
     Create(CreateCourseArgs),
     /// Change a course.
+    #[command(name = "edit", alias = "update")]
     Update(UpdateCourseArgs),
     /// Show a course to its students.
     Publish {
@@ -168,7 +169,7 @@ pub struct CreateCourseArgs {
     pub instructor: String,
 }
 
-/// The arguments of `course update`.
+/// The arguments of `course edit`.
 #[derive(Args, Debug)]
 pub struct UpdateCourseArgs {
     /// The course, such as `cs101`.

@@ -19,9 +19,10 @@ pub enum ExtensionCommand {
         #[command(flatten)]
         section: SectionArg,
     },
-    /// Accept a request.
+    /// Grant a request.
     ///
     /// The work becomes a submission, dated when the student sent it.
+    #[command(name = "grant", alias = "accept")]
     Accept {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -77,7 +77,8 @@ pub enum ColumnCommand {
         /// The new name.
         new_name: String,
     },
-    /// Remove a column that no other formula uses.
+    /// Delete a column that no other formula uses.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The course.
         #[command(flatten)]
@@ -122,7 +123,8 @@ pub enum ResultCommand {
         #[arg(long)]
         otherwise: Option<String>,
     },
-    /// Remove the result table, so that the grading scheme gives the course grade.
+    /// Delete the result table, so that the grading scheme gives the course grade.
+    #[command(name = "delete", alias = "clear")]
     Clear {
         /// The course.
         #[command(flatten)]
@@ -135,7 +137,7 @@ pub enum ResultCommand {
 pub enum AdmissionCommand {
     /// List who meets an assignment's prerequisite.
     ///
-    /// Set the prerequisite with `assignment update --prerequisite`. Admit a student anyway with
+    /// Set the prerequisite with `assignment edit --prerequisite`. Admit a student anyway with
     /// `extend set --admitted true`.
     List {
         /// The assignment, such as `cs101/exam`.

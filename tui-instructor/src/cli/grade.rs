@@ -5,12 +5,23 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
 use lectern_cli::format;
+use lectern_cli::section::SectionArg;
 
 use super::{BulkCommand, ConsentArgs, ReasonArg};
 
 /// The `grade` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum GradeCommand {
+    /// List the grades of a course or an assignment.
+    ///
+    /// The output is that of `gradebook show` for a course, and that of `submission list` for an assignment.
+    List {
+        /// The course, such as `cs101`, or an assignment, such as `cs101/hw3`.
+        scope: ScopeArg,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
+    },
     /// The subcommands that import, curve and undo many grades at once.
     #[command(flatten)]
     Bulk(BulkCommand),

@@ -39,7 +39,7 @@ pub enum GroupCommand {
     },
     /// Create a group.
     ///
-    /// To put assignments into it, use `assignment update --group`.
+    /// To put assignments into it, use `assignment edit --group`.
     Create {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,
@@ -48,6 +48,7 @@ pub enum GroupCommand {
         settings: GroupArgs,
     },
     /// Change a group.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,
@@ -61,7 +62,8 @@ pub enum GroupCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
-    /// Remove a group that has no assignments.
+    /// Delete a group that has no assignments.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,

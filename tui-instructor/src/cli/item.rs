@@ -111,8 +111,9 @@ pub enum ItemCommand {
     },
     /// Add the questions of a TOML file.
     ///
-    /// `question show` prints this format, and `question add --help` has an example.
+    /// `question show` prints this format, and `question create --help` has an example.
     #[command(after_long_help = EXAMPLE)]
+    #[command(name = "create", alias = "add")]
     Add {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -119,7 +119,8 @@ pub enum LateCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
-    /// Remove a late rule, so that the group's or the course's applies.
+    /// Delete a late rule, so that the group's or the course's applies.
+    #[command(name = "delete", alias = "clear")]
     Clear {
         /// Whose rule to remove.
         #[command(flatten)]
@@ -181,7 +182,8 @@ pub enum AllowanceCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
-    /// Remove an allowance that nothing spends.
+    /// Delete an allowance that nothing spends.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The course, such as `cs101`.
         course: CourseArg,

@@ -13,7 +13,8 @@ pub enum MaterialCommand {
     /// The subcommands that list, read and save materials.
     #[command(flatten)]
     Read(material::ReadCommand),
-    /// Add a file: PDF, text, Markdown or anything else.
+    /// Upload a file: PDF, text, Markdown or anything else.
+    #[command(name = "upload", alias = "add")]
     Add {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -33,6 +34,7 @@ pub enum MaterialCommand {
         release: Option<String>,
     },
     /// Change a material, or replace its file.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The material, such as `cs101/notes`.
         material: AssignmentRef,
@@ -60,7 +62,8 @@ pub enum MaterialCommand {
         #[command(flatten)]
         section: SectionArg,
     },
-    /// Remove a material.
+    /// Delete a material.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The material, such as `cs101/notes`.
         material: AssignmentRef,

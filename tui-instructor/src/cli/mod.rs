@@ -19,6 +19,7 @@ mod grade;
 mod gradebook;
 mod grader;
 mod group;
+mod help;
 mod item;
 mod join_code;
 mod late;
@@ -46,7 +47,7 @@ use lectern_cli::args::GlobalArgs;
 use lectern_cli::shared::SharedCommand;
 use lectern_cli::watch::WatchArgs;
 use lectern_cli::{calendar, notification, search};
-use lectern_tui_kit::guide::GuideCommand;
+use lectern_tui_kit::guide::{GuideCommand, WithHelp as _};
 use lectern_tui_kit::settings::TuiArgs;
 
 pub use account::{AccountCommand, CreateAccountArgs, LinkArgs, UnlinkArgs, UpdateAccountArgs};
@@ -95,6 +96,7 @@ pub use thread::ThreadCommand;
 /// Lectern for instructors, teaching assistants and administrators. Without a subcommand it opens full screen.
 #[derive(Parser, Debug)]
 #[command(name = "lectern-instructor", version, about, long_about = None, propagate_version = true)]
+#[command(with_help = &help::HELP)]
 pub struct Cli {
     /// Options shared by all subcommands.
     #[command(flatten)]
@@ -132,121 +134,121 @@ pub enum Command {
     /// List notifications, and mark them as read.
     #[command(subcommand)]
     Notification(notification::NotificationCommand),
-    /// Accounts (administrators).
+    /// Create, import, suspend and erase accounts.
     #[command(subcommand)]
     Account(AccountCommand),
-    /// Machines that serve the student program over ssh (administrators).
+    /// Manage the machines that serve students over ssh.
     #[command(subcommand)]
     Gate(lectern_cli::ssh::GateCommand),
-    /// Courses.
+    /// Create, publish, copy and export courses, or apply a folder.
     #[command(subcommand)]
     Course(CourseCommand),
-    /// The people in a course.
+    /// Enrol people, and change their roles and sections.
     #[command(subcommand)]
     Roster(RosterCommand),
-    /// The sections of a course.
+    /// Divide a course into sections, such as lab groups.
     #[command(subcommand)]
     Section(SectionCommand),
-    /// Join codes, with which students enrol themselves.
+    /// Create codes with which students enrol themselves.
     #[command(subcommand)]
     JoinCode(JoinCodeCommand),
-    /// Teams of students who submit together.
+    /// Form teams of students who submit together.
     #[command(subcommand)]
     Team(TeamCommand),
-    /// Terms.
+    /// Create academic terms, and set their dates.
     #[command(subcommand)]
     Term(TermCommand),
-    /// Modules, which order the materials.
+    /// Order the materials by week or topic.
     #[command(subcommand)]
     Module(ModuleCommand),
-    /// Lecture notes, readings and other files.
+    /// Upload lecture notes, readings and other files.
     #[command(subcommand)]
     Material(MaterialCommand),
-    /// Assignments.
+    /// Create assignments, and edit their tasks and dates.
     #[command(subcommand)]
     Assignment(AssignmentCommand),
-    /// Automatic tests of students' programs.
-    #[command(subcommand)]
+    /// Test students' programs automatically, and see the results.
+    #[command(subcommand, name = "test", alias = "checker")]
     Checker(CheckerCommand),
-    /// The question bank of a course.
+    /// Write and import questions for quizzes and practice.
     #[command(subcommand, name = "question", alias = "item")]
     Item(ItemCommand),
-    /// Students' mastery of each topic.
+    /// See how well students know each topic.
     #[command(subcommand)]
     Mastery(MasteryCommand),
-    /// Quizzes and exams.
+    /// Create quizzes and exams, watch them, and regrade questions.
     #[command(subcommand)]
     Quiz(QuizCommand),
-    /// Attendance and lab check-offs.
+    /// Take attendance, and check off labs.
     #[command(subcommand)]
     Attendance(AttendanceCommand),
-    /// Students' submissions.
+    /// List, read, compare and download students' work.
     #[command(subcommand)]
     Submission(SubmissionCommand),
-    /// Similar passages in students' work, found with JPlag.
+    /// Find similar passages in students' work, with JPlag.
     #[command(subcommand)]
     Similar(SimilarCommand),
-    /// Signed receipts of submissions.
+    /// Verify the signed receipt of a submission.
     #[command(subcommand)]
     Receipt(ReceiptCommand),
-    /// Grades.
+    /// List, set, import, curve and post grades.
     #[command(subcommand)]
     Grade(GradeCommand),
-    /// Rubrics.
+    /// Write the criteria by which work is graded.
     #[command(subcommand)]
     Rubric(RubricCommand),
-    /// Graders: who grades whose work.
+    /// Share out the grading, and follow its progress.
     #[command(subcommand)]
     Grader(GraderCommand),
-    /// Saved comments, and comments on lines of students' work.
+    /// Comment on lines of students' work, and reuse comments.
     #[command(subcommand)]
     Comment(CommentCommand),
-    /// Scores, comments and files for many students at once.
+    /// Upload scores, comments and files for many students at once.
     #[command(subcommand)]
     Feedback(FeedbackCommand),
-    /// The gradebook of a course.
+    /// Show all grades, and export them for the registrar.
     #[command(subcommand)]
     Gradebook(GradebookCommand),
-    /// Assignment groups: weights and dropped scores.
+    /// Weight groups of assignments, and drop the lowest scores.
     #[command(subcommand)]
     Group(GroupCommand),
-    /// The grading policy of a course.
+    /// Choose the letter grades and other rules of a course.
     #[command(subcommand)]
     Policy(PolicyCommand),
-    /// Calculated columns: formulas such as caps or the better of two exams.
+    /// Calculate columns, such as the better of two exams.
     #[command(subcommand)]
     Column(ColumnCommand),
-    /// The result table, which gives the course grade, and each student's result.
+    /// Decide the course grade with conditions, such as a pass mark.
     #[command(subcommand)]
     Result(ResultCommand),
-    /// Who is admitted to an assignment that has a prerequisite.
+    /// See who meets the prerequisite of an assignment.
     #[command(subcommand)]
     Admission(AdmissionCommand),
-    /// Late rules of a course, its groups and its assignments.
+    /// Decide what late work costs.
     #[command(subcommand)]
     Late(LateCommand),
-    /// Late days, retakes and other counters that each student has.
+    /// Give students late days, retakes and other allowances.
     #[command(subcommand)]
     Allowance(AllowanceCommand),
-    /// Extensions, extra attempts and excused work, for a student or a section.
+    /// Give more time or attempts, or excuse work.
     #[command(subcommand, name = "extend", alias = "override")]
     Override(OverrideCommand),
-    /// Outages of the server, and extensions for everyone affected.
+    /// Extend the dates that an outage of the server affected.
     #[command(subcommand)]
     Outage(OutageCommand),
-    /// Late-work requests: work that was sent after an assignment closed.
+    /// Grant or decline work that was sent after closing.
     #[command(subcommand, name = "late-work", alias = "extension")]
     Extension(ExtensionCommand),
-    /// Regrade requests.
+    /// Grant or decline requests for a regrade.
     #[command(subcommand)]
     Regrade(RegradeCommand),
-    /// Students' questions and the answers.
+    /// Answer students' questions, and review the tutor's answers.
     #[command(subcommand)]
     Thread(ThreadCommand),
-    /// Announcements.
+    /// Tell a course or a section something, even during an exam.
     #[command(subcommand)]
     Announcement(AnnouncementCommand),
-    /// The audit trail: who changed what, when and why.
+    /// See who changed what, when and why.
     #[command(subcommand)]
     Audit(AuditCommand),
     /// Print changes as they happen, until interrupted.

@@ -22,6 +22,7 @@ pub enum ModuleCommand {
         course: CourseArg,
     },
     /// Change a module.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The course, such as `cs101`.
         course: CourseArg,

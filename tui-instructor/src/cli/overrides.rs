@@ -31,13 +31,13 @@ pub struct OverrideArgs {
     #[arg(long, requires = "by", value_delimiter = ',')]
     pub also: Vec<String>,
     /// When the assignment opens: a date, `none` for immediately, or `assignment` for the assignment's own date.
-    #[arg(long)]
+    #[arg(long = "opens", alias = "unlock", value_name = "OPENS")]
     pub unlock: Option<String>,
     /// When the assignment is due.
     #[arg(long)]
     pub due: Option<String>,
     /// When the assignment closes.
-    #[arg(long)]
+    #[arg(long = "closes", alias = "lock", value_name = "CLOSES")]
     pub lock: Option<String>,
     /// Extra attempts.
     #[arg(long)]
@@ -122,7 +122,8 @@ pub enum OverrideCommand {
     },
     /// Decline a student's request for an extension.
     Decline(TimeRequestArgs),
-    /// End an extension, so that the assignment's own dates apply.
+    /// Delete an extension, so that the assignment's own dates apply.
+    #[command(name = "delete", alias = "end")]
     End {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

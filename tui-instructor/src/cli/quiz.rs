@@ -44,7 +44,7 @@ pub enum QuizCommand {
     Read(quiz::ReadCommand),
     /// Create a quiz from a TOML file.
     ///
-    /// `quiz file` prints this format, and `quiz create --help` has an example.
+    /// `quiz export` prints this format, and `quiz create --help` has an example.
     #[command(after_long_help = EXAMPLE)]
     Create {
         /// The quiz, such as `cs101/quiz1`.
@@ -56,6 +56,7 @@ pub enum QuizCommand {
         settings: Box<SettingsArgs>,
     },
     /// Print the questions of a quiz as a file for `create` and `edit`.
+    #[command(name = "export", alias = "file")]
     File {
         /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,

@@ -39,7 +39,8 @@ pub enum RegradeCommand {
         #[command(flatten)]
         body: BodyArgs,
     },
-    /// Deny a request.
+    /// Decline a request.
+    #[command(name = "decline", alias = "deny")]
     Deny {
         /// The request, such as `cs101/12`.
         request: NumberedArg,

@@ -17,6 +17,7 @@ pub enum RubricCommand {
         assignment: AssignmentRef,
     },
     /// Print the rubric as a TOML file for `rubric set`. If there is no rubric, print an example.
+    #[command(name = "export", alias = "file")]
     File {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
@@ -47,9 +48,10 @@ pub enum RubricCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
-    /// Remove the rubric.
+    /// Delete the rubric.
     ///
     /// Grades are kept.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -9,7 +9,7 @@ use lectern_cli::section::SectionArg;
 
 use super::{NbgraderArg, ReasonArg};
 
-/// The arguments of `submission add`.
+/// The arguments of `submission create`.
 #[derive(Args, Debug)]
 pub struct StaffSubmissionArgs {
     /// The assignment, such as `cs101/hw3`.
@@ -52,6 +52,7 @@ pub enum SubmissionCommand {
     /// Submit work for a student, such as work that they mailed.
     ///
     /// The closing date and the attempt limit don't apply. The receipt and the audit trail name you.
+    #[command(name = "create", alias = "add")]
     Add(StaffSubmissionArgs),
     /// Show one attempt.
     Show {
@@ -109,9 +110,10 @@ pub enum SubmissionCommand {
         #[arg(long, value_name = "ATTEMPT", value_parser = clap::value_parser!(u32).range(1..))]
         to: Option<u32>,
     },
-    /// Save one student's files, or everyone's work with a folder for each student.
+    /// Download one student's files, or everyone's work with a folder for each student.
     ///
     /// Run the command again to get newer work.
+    #[command(name = "download", alias = "fetch")]
     Fetch {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

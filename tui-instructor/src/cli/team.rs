@@ -16,7 +16,7 @@ pub enum TeamCommand {
     Read(team::ReadCommand),
     /// Create a set of teams.
     ///
-    /// To use it for an assignment: `assignment update --teams`.
+    /// To use it for an assignment: `assignment edit --teams`.
     Create {
         /// The course, such as `cs101`.
         course: CourseArg,
@@ -30,6 +30,7 @@ pub enum TeamCommand {
         sign_up: bool,
     },
     /// Change a set of teams.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The course, such as `cs101`.
         course: CourseArg,

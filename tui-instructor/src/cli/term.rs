@@ -18,6 +18,7 @@ pub enum TermCommand {
     /// Change a term (administrators).
     ///
     /// The term keeps its courses.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The term's name or id.
         term: String,

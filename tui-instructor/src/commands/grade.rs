@@ -2,16 +2,18 @@
 
 use std::path::PathBuf;
 
-use lectern_cli::args::{AssignmentRef, ScopeArg};
+use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::{Error, Result, Session, course_grade, explanation, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{curve, final_grades, rubric, rule_change, submission, team_work};
-use crate::cli::GradeCommand;
+use super::{curve, final_grades, gradebook, rubric, rule_change, submission, team_work};
+use crate::cli::{GradeCommand, GradebookCommand, SubmissionCommand};
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
+        GradeCommand::List { scope, section } => list(&scope, section, session).await,
         GradeCommand::Bulk(command) => curve::run(command, session).await,
         GradeCommand::Set {
             assignment,
@@ -65,6 +67,15 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
         }
         GradeCommand::Hide { assignment, users } => post(&assignment, users, true, session).await,
     }
+}
+
+async fn list(scope: &ScopeArg, section: SectionArg, session: &Session) -> Result<()> {
+    if scope.assignment.is_empty() {
+        return gradebook::run(GradebookCommand::Show { course: CourseArg::new(&scope.course), section }, session)
+            .await;
+    }
+    let assignment = AssignmentRef::new(&scope.course, &scope.assignment);
+    submission::run(SubmissionCommand::List { assignment, user: None, needs_grading: false, section }, session).await
 }
 
 /// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new

@@ -81,6 +81,7 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Extension(ExtensionCommand::List { scope }) => {
             lectern_cli::extension::list(&scope, false, &SectionArg::default(), session).await
         }
+        Command::Tutor(args) => tutor::ask(tutor::AskArgs { tutor: true, ..args }, session).await,
         Command::Ask(args) => tutor::ask(args, session).await,
         Command::Thread(ThreadCommand::Talk(command)) => threads::thread(command, session).await,
         Command::Thread(ThreadCommand::HandOver(command)) => tutor::hand_over(command, session).await,

@@ -1,6 +1,7 @@
 //! Generates a program's key reference, manual page and shell completions. All three are derived from the program's
 //! arguments and declared actions, so the generated files can't get out of date.
 
+mod help;
 mod keys;
 mod manual;
 
@@ -8,6 +9,7 @@ use clap::{CommandFactory, Subcommand};
 use lectern_cli::{Error, Result, output};
 use lectern_manual::ManualCommand;
 
+pub use help::{Help, WithHelp};
 pub use keys::keys;
 
 use crate::action::{GLOBAL, Group, Scope};

@@ -4,11 +4,13 @@
 mod cluster;
 mod guides;
 mod harness;
+mod help;
 mod picture;
 mod svg;
 
 pub use cluster::cluster_status;
 pub use guides::{check_guides, check_picture};
 pub use harness::{Harness, check_scopes};
+pub use help::{check_help, check_released_commands, resolve};
 pub use picture::{buffer_text, draw, picture, render};
 pub use svg::{DARK, LIGHT, Scheme, svg};

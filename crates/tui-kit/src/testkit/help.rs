@@ -1,0 +1,55 @@
+//! Checks a program's grouped help, its examples and its vocabulary.
+
+use std::path::Path;
+
+use clap::Command;
+
+use crate::guide::Help;
+
+/// Verbs that may only be aliases, because the glossary has another word for their act.
+const RETIRED_VERBS: [&str; 8] = ["update", "keep", "deny", "fetch", "file", "clear", "end", "discard"];
+
+/// Parses a command line without the program's name, and returns the proper name of its command, such as `grade set`.
+/// Double quotes join words. Panics if the line is not valid.
+pub fn resolve(program: &mut Command, line: &str) -> String {
+    let parts = line.split('"').enumerate();
+    let words = parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
+    let parsed = program.try_get_matches_from_mut(["lectern"].into_iter().chain(words));
+    let matches = parsed.unwrap_or_else(|error| panic!("{line}: {error}"));
+    let path = std::iter::successors(matches.subcommand(), |(_, below)| below.subcommand());
+    path.map(|(name, _)| name).collect::<Vec<_>>().join(" ")
+}
+
+/// Asserts that each top-level command has one group, a description and an example, and that all examples parse.
+pub fn check_help(mut program: Command, help: &Help) {
+    program.clone().debug_assert();
+    for command in program.get_subcommands().filter(|it| !it.is_hide_set()) {
+        let name = command.get_name();
+        assert_eq!(help.commands().filter(|it| *it == name).count(), 1, "`{name}` must be in one group");
+        assert!(!help.examples_of(name).is_empty(), "`{name}` needs an example");
+        let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+        assert!(about.split(' ').count() >= 3, "`{name}` needs a description");
+        for verb in command.get_subcommands().map(Command::get_name) {
+            assert!(!RETIRED_VERBS.contains(&verb), "`{name} {verb}`: see the verbs in docs/reference/programs.md");
+        }
+    }
+    for name in help.commands().chain(help.aliases.iter().map(|(name, _)| *name)) {
+        assert!(program.get_subcommands().any(|it| it.get_name() == name), "there is no command `{name}`");
+    }
+    for example in help.examples.lines().filter(|line| !line.is_empty()) {
+        let path = resolve(&mut program, example);
+        assert!(help.examples_of(&path).contains(&example), "`{example}` uses an alias of `{path}`");
+        assert!(program.get_name().len() + example.len() + 3 <= 80, "`{example}` would be wrapped");
+    }
+}
+
+/// Asserts that the program still has every subcommand that the releases in the folder `released` had.
+pub fn check_released_commands(program: &Command, released: &Path) {
+    let releases = released.read_dir().expect("the folder exists").flatten();
+    let rows: String = releases.filter_map(|it| std::fs::read_to_string(it.path().join("commands.tsv")).ok()).collect();
+    let own: Vec<_> = rows.lines().filter_map(|row| row.strip_prefix(program.get_name())?.split('\t').nth(1)).collect();
+    assert!(!own.is_empty(), "no released commands were found");
+    for path in own {
+        assert!(path.split_whitespace().try_fold(program, Command::find_subcommand).is_some(), "`{path}` is gone");
+    }
+}
