@@ -192,6 +192,9 @@ pub const EDIT_FILE: Action = Action::new(
     "Edit the selected file, or the one that the test is about ($VISUAL, $EDITOR).",
 )
 .in_bar();
+/// Creates a file in the working folder.
+pub const NEW_FILE: Action =
+    Action::new("new-file", &["n"], "new file", "Name a new file, and open it in your editor.").in_bar();
 /// Asks why the selected test failed.
 pub const WHY: Action = Action::new("why", &["a"], "ask why", "Ask why the selected test failed.").in_bar();
 /// Sends a failed test and the student's code to the tutor.
@@ -220,7 +223,7 @@ pub const RUN_ON_SERVER: Action =
 const WORKBENCH: Group = Group {
     name: "workbench",
     title: "Tests",
-    actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
+    actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, NEW_FILE, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
 };
 
 /// Scrolls to the next line comment.
@@ -382,11 +385,16 @@ pub const OPTIONS: [Action; 9] = [
     Action::new("option-9", &["9"], "option 9", OPTION_HELP),
 ];
 
+/// Shows the announcements of a running attempt in full.
+pub const READ_ANNOUNCEMENTS: Action =
+    Action::new("announcements", &["f4"], "announcements", "Read what the staff have announced during the attempt.")
+        .in_text();
+
 /// The actions available while taking a quiz.
 pub const TAKING_A_QUIZ: Group = Group {
     name: "take",
     title: "Taking a quiz",
-    actions: &[NEXT_QUESTION, PREVIOUS_QUESTION, PICK, FINISH, CLEAR_ANSWER, UP, DOWN, TOP, BOTTOM],
+    actions: &[NEXT_QUESTION, PREVIOUS_QUESTION, PICK, FINISH, CLEAR_ANSWER, READ_ANNOUNCEMENTS, UP, DOWN, TOP, BOTTOM],
 };
 /// The number keys that select answer options, in quizzes and in practice.
 pub const OPTIONS_BY_NUMBER: Group = Group { name: "options", title: "Options by their numbers", actions: &OPTIONS };
@@ -532,6 +540,9 @@ pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QU
 /// The screen for taking a quiz.
 pub const TAKE_QUIZ_SCOPE: Scope =
     Scope { name: "take", title: "Taking a quiz", groups: &[&TAKING_A_QUIZ, &OPTIONS_BY_NUMBER, &EDITING] };
+/// The screen that shows the announcements of a running attempt.
+pub const QUIZ_ANNOUNCEMENTS_SCOPE: Scope =
+    Scope { name: "quiz-announcements", title: "Announcements during a quiz", groups: &[&READER_MOVES] };
 /// The screen that shows the student's mastery of each topic.
 pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", groups: &[&MASTERY, &LIST] };
 /// The screen that shows a practice question.
@@ -596,6 +607,7 @@ pub const SCOPES: &[Scope] = &[
     GRADE_SCOPE,
     QUIZ_SCOPE,
     TAKE_QUIZ_SCOPE,
+    QUIZ_ANNOUNCEMENTS_SCOPE,
     calendar::SCOPE,
     search::SCOPE,
     notifications::SCOPE,

@@ -11,6 +11,7 @@ mod answers;
 mod cli;
 mod commands;
 mod drafts;
+mod echoes;
 mod effects;
 mod failed_test;
 mod guest;
@@ -19,6 +20,7 @@ mod model;
 mod places;
 mod program;
 mod screens;
+mod stale_home;
 #[cfg(test)]
 mod tests;
 mod words;

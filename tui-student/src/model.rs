@@ -11,6 +11,7 @@ use lectern_tui_kit::shared::account;
 
 use crate::effects::Effect;
 use crate::places::FinderCache;
+use crate::stale_home::StaleHome;
 
 /// The student's attempts, unfinished uploads and late-work requests for one assignment.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -72,6 +73,8 @@ pub struct Model {
     pub account: account::State,
     /// The most recently loaded home data.
     pub home: Option<v1::GetHomeResponse>,
+    /// Whether `home` is out of date.
+    pub stale_home: StaleHome,
     /// Assignments by course.
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
     /// The newest known version of each assignment that the user has opened.
@@ -109,6 +112,14 @@ impl Model {
         courses
             .filter(|course| !course.done && course.state() != v1::CourseState::Completed)
             .map(|course| &*course.slug)
+    }
+
+    /// Returns true if the course or its term is over for the student.
+    pub fn has_ended(&self, slug: &str, now_ms: i64) -> bool {
+        self.home.iter().flat_map(|home| &home.courses).filter(|course| course.slug == slug).any(|course| {
+            let term_end = course.term.as_ref().and_then(|term| term.ends_at_ms);
+            course.done || course.state() == v1::CourseState::Completed || term_end.is_some_and(|end| end <= now_ms)
+        })
     }
 
     /// Returns an assignment from the cache, if it has been loaded.

@@ -7,7 +7,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::placeholders;
-use lectern_tui_kit::program::{Dockable, Program, Reply};
+use lectern_tui_kit::program::{Change, Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
@@ -19,7 +19,7 @@ use crate::screens::assignment::AssignmentScreen;
 use crate::screens::chat::Chat;
 use crate::screens::grade::GradeScreen;
 use crate::screens::home::Home;
-use crate::{actions, drafts, places, words};
+use crate::{actions, drafts, places, stale_home, words};
 
 /// The full-screen student program.
 #[derive(Debug)]
@@ -33,6 +33,7 @@ impl Program for Student {
 
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = actions::SCOPES;
+    const DEFERS_CHANGES: bool = true;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = actions::NOT_FOR_GUESTS;
 
     fn dock(model: &Model) -> Option<Dockable<Self>> {
@@ -55,6 +56,7 @@ impl Program for Student {
         let Some(message) = places::received(request, message, cx.model) else { return };
         match message {
             Message::Shared(message) => shared::received(&message, cx),
+            Message::Home(home) => stale_home::received(request, home, cx),
             // Report a submission whose screen has since been closed.
             Message::HandedIn { place: assignment_ref, outcome } => {
                 cx.model.sending.remove(&assignment_ref);
@@ -144,6 +146,10 @@ impl Program for Student {
         }
     }
 
+    fn changed(change: &Change, cx: &mut Cx<'_, Self>) {
+        stale_home::changed(change, cx.model);
+    }
+
     fn has_saved_draft(dirs: &Dirs, text: &str) -> bool {
         drafts::contains_text(dirs, text)
     }
@@ -153,6 +159,7 @@ impl Program for Student {
     }
 
     fn finder_opened(cx: &mut Cx<'_, Self>) {
+        stale_home::refresh(cx);
         places::load(cx);
     }
 

@@ -6,6 +6,9 @@ use crate::{Cause, Diagnosis, SourceFile, quote};
 const TEXT_FILE: &str = "submission.txt";
 /// The maximum number of submitted files to list.
 const MAX_LISTED: usize = 8;
+/// Where tests find the work, as for Gradescope, GitHub Classroom and Autolab.
+const WORK_FOLDERS: [&str; 3] =
+    ["/autograder/submission/", "/home/runner/work/submission/submission/", "/home/autograde/autolab/"];
 /// Patterns of error messages about a missing file. Each holds the text before and after the file's name.
 const MESSAGES: [(&str, &str); 8] = [
     ("can't open file '", "'"),
@@ -18,12 +21,16 @@ const MESSAGES: [(&str, &str); 8] = [
     ("error: file not found: ", "\n"),
 ];
 
-pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> {
+/// Returns the file that a test's output reports as missing, unless it is among `files`.
+pub fn missing_file(output: &str, files: &[SourceFile]) -> Option<String> {
     let path = output.split_inclusive('\n').find_map(|line| missing_path(line, files))?;
-    let wanted = path.trim_start_matches("/autograder/submission/").trim_start_matches("./");
-    if files.iter().any(|file| file.name == wanted) {
-        return None;
-    }
+    let wanted =
+        WORK_FOLDERS.iter().find_map(|folder| path.strip_prefix(folder)).unwrap_or(&path).trim_start_matches("./");
+    files.iter().all(|file| file.name != wanted).then(|| wanted.to_owned())
+}
+
+pub(crate) fn diagnose(output: &str, files: &[SourceFile]) -> Option<Diagnosis> {
+    let wanted = &*missing_file(output, files)?;
     let base = |name: &str| name.rsplit('/').next().unwrap_or_default().to_owned();
     let stem = |name: &str| base(name).to_lowercase().split('.').next().unwrap_or_default().to_owned();
     let similar = files.iter().find(|file| stem(&file.name).contains(&stem(wanted)));

@@ -25,7 +25,7 @@
 pub mod action;
 pub mod app;
 pub mod chord;
-mod cluster;
+pub mod cluster;
 pub mod code;
 pub mod confirmed_change;
 mod console_keys;

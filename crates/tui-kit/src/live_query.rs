@@ -2,7 +2,7 @@
 
 use crate::program::Program;
 use crate::remote::{Failure, Remote, RequestId};
-use crate::screen::Cx;
+use crate::screen::{Cx, Work};
 
 /// A remote value with at most one request in flight. All reloads requested while that request is in flight are merged
 /// into one follow-up request.
@@ -26,8 +26,11 @@ impl<T> LiveQuery<T> {
     }
 
     /// Requests the value. If a request is already in flight, only records that another request is needed afterwards.
+    /// Several calls during one update make one request.
     pub fn load<P: Program>(&mut self, cx: &mut Cx<'_, P>, effect: P::Effect) {
-        if self.remote.is_loading() {
+        if let Some(work) = self.remote.pending().and_then(|request| cx.unsent(request)) {
+            *work = Work::Program(effect);
+        } else if self.remote.is_loading() {
             self.needs_reload = true;
         } else {
             self.remote.start(cx.request(effect));

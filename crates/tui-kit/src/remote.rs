@@ -135,6 +135,10 @@ impl<T> Remote<T> {
         self.failure = None;
     }
 
+    pub(crate) fn pending(&self) -> Option<RequestId> {
+        self.pending
+    }
+
     /// Returns true if a request is pending.
     pub fn is_loading(&self) -> bool {
         self.pending.is_some()

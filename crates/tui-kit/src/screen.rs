@@ -121,6 +121,16 @@ pub trait Screen<P: Program> {
     /// Called when something changes on the server. The screen should reload any affected data.
     fn changed(&mut self, _change: &Change, _cx: &mut Cx<'_, P>) {}
 
+    /// Returns true if the screen must get `change` even while it is hidden, because the screens above it use its data.
+    fn needs_while_hidden(&self, _change: &Change, _model: &P::Model) -> bool {
+        false
+    }
+
+    /// Returns true for a program's first screen. It shows the product's name, and the key that quits.
+    fn is_home(&self) -> bool {
+        false
+    }
+
     /// Called when the program is about to quit, possibly immediately. The screen should save any typed text.
     fn on_quit(&mut self, _cx: &mut Cx<'_, P>) {}
 
@@ -290,6 +300,11 @@ impl<P: Program> Cx<'_, P> {
     /// Starts an effect whose messages go to this screen.
     pub fn request(&mut self, effect: P::Effect) -> RequestId {
         self.issue(self.screen, Work::Program(effect))
+    }
+
+    /// Returns the work of a request that was made during this update, and so hasn't started yet.
+    pub(crate) fn unsent(&mut self, request: RequestId) -> Option<&mut Work<P>> {
+        self.out.issued.iter_mut().find(|issued| issued.request == request).map(|issued| &mut issued.work)
     }
 
     /// Starts an effect whose messages go to the model.

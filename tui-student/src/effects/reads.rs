@@ -119,6 +119,11 @@ reads! {
     Course(course: String) => v1::Course {
         call(session, v1::GetCourseRequest { course }, reply).await?.course.unwrap_or_default()
     }
+    /// The newest announcements of a course, newest first.
+    LatestAnnouncements(course: String) => Vec<v1::Announcement> {
+        let request = v1::ListAnnouncementsRequest { course, page_size: 20, ..Default::default() };
+        call(session, request, reply).await?.announcements
+    }
     /// The assignments of a course.
     Assignments(course: String) => Vec<v1::Assignment> {
         let request =

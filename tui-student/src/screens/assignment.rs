@@ -37,11 +37,11 @@ use crate::screens::files::{AfterPick, FilesScreen};
 use crate::screens::grade::GradeScreen;
 use crate::screens::header;
 use crate::screens::layout::split_at;
-use crate::screens::mark_read::mark_read;
 use crate::screens::more_time::{self, MoreTimeScreen};
 use crate::screens::quiz::QuizScreen;
 use crate::screens::team::TeamSignUp;
 use crate::screens::workbench::Workbench;
+use crate::stale_home::mark_read;
 use crate::words;
 
 /// The maximum number of test result lines shown above the description. The workbench shows them all.
@@ -575,6 +575,14 @@ impl Screen<Student> for AssignmentScreen {
             self.choice.start(request);
         }
         self.saver.confirmed(request, cx);
+    }
+
+    /// The editor and the review before submitting show this assignment's dates and attempts.
+    fn needs_while_hidden(&self, change: &Change, model: &Model) -> bool {
+        use v1::EventKind::{Assignment, ExtensionRequest, Grade, Grading, Submission, Team};
+        let is_this = |id: &str| model.assignment(&self.assignment_ref).is_none_or(|it| it.assignment_id == id);
+        matches!(change, Change::Event(event) if event.kind() == Grade && is_this(&event.id))
+            || concerns(change, None, &[Assignment, ExtensionRequest, Grading, Submission, Team])
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {

@@ -198,7 +198,8 @@ impl Screen<Student> for Course {
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.changed(change, cx));
+        // The other tabs reload when they are selected.
+        self.with_tab(|tab| tab.changed(change, cx));
     }
 
     fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {

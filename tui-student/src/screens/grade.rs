@@ -32,8 +32,8 @@ use crate::screens::assignment::AssignmentScreen;
 use crate::screens::grades;
 use crate::screens::header;
 use crate::screens::layout::{has_two_columns, split_at, stack, table_height};
-use crate::screens::mark_read::mark_read;
 use crate::screens::source::{Document, SourceView};
+use crate::stale_home::mark_read;
 use crate::words;
 
 /// A panel of the screen.
@@ -289,7 +289,8 @@ impl GradeScreen {
             None if grade.by_checker => Some("graded by the automatic tests".into()),
             grader => grader.as_ref().map(|who| format!("graded by {}", text::clean(&who.name))),
         };
-        let facts = grader.into_iter().chain([ctx.time(grade.graded_at_ms), format!("attempt {}", grade.attempt)]);
+        let attempt = (grade.attempt > 0).then(|| format!("attempt {}", grade.attempt));
+        let facts = grader.into_iter().chain([ctx.time(grade.graded_at_ms)]).chain(attempt);
         let fact_lines = ctx.facts(facts.map(|fact| Span::styled(fact, theme.dim)), area.width);
         lines.extend(fact_lines.into_iter().take(header::max_lines_per_group(area)));
         lines

@@ -89,7 +89,7 @@ impl GradesTab {
     }
 
     /// Returns the lines below the table: what-if scores, group totals, the late policy and the course total.
-    fn summary(&self, grades: &Grades, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    fn summary(&self, grades: &Grades, has_ended: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         let projection = self.projection(grades);
         let mut lines = Vec::new();
@@ -112,7 +112,7 @@ impl GradesTab {
         for note in projection.and_then(what_if::deductions).into_iter().chain(course_grade::caveats(total)) {
             lines.extend(text::wrapped(&note, width, theme.warn));
         }
-        lines.extend(ctx.facts(total_facts(total, projection.is_some(), ctx), width));
+        lines.extend(ctx.facts(total_facts(total, projection.is_some(), has_ended, ctx), width));
         lines
     }
 }
@@ -198,11 +198,11 @@ impl Screen<Student> for GradesTab {
         }
     }
 
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = canvas.pane(area, "Grades", true);
         let Some(area) = self.list.view_status(area, canvas) else { return };
         let Some(grades) = self.list.value() else { return };
-        let mut lines = self.summary(grades, area.width, canvas.ctx);
+        let mut lines = self.summary(grades, model.has_ended(&self.course, canvas.ctx.now_ms), area.width, canvas.ctx);
         // The summary takes at most half of the height, so that the table has enough space.
         let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2).max(1.min(area.height));
         lines.drain(..lines.len().saturating_sub(rows.into()));
@@ -242,7 +242,9 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
 }
 
 /// Formats the course total, such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
-fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
+///
+/// The final grade counts future work as 0 too, so it is left out until the course has ended or the student asks what if.
+fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
     if lectern_grading::contract::is_set_by_hand(total) {
         let grade = lectern_cli::text::final_grade(total);
@@ -252,12 +254,11 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -
         return vec![Line::styled("Your course grade cannot be calculated. Press E to see why.", theme.warn)];
     }
     let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
-    let final_line = total.r#final.map(|_| Line::styled(final_text, theme.dim));
+    let final_line = total.r#final.filter(|_| has_ended || is_what_if).map(|_| Line::styled(final_text, theme.dim));
     if total.current.is_none() {
         // The current grade can also be missing because its formula depends on work that has no score yet.
-        return vec![
-            final_line.filter(|_| total.is_score).unwrap_or_else(|| Line::styled("No grades yet.", theme.dim)),
-        ];
+        let none = if total.is_score { "No current grade yet. Press E to see why." } else { "No grades yet." };
+        return vec![final_line.filter(|_| total.is_score).unwrap_or_else(|| Line::styled(none, theme.dim))];
     }
     let current_text = course_grade::current_grade(total);
     let (label, grade_style) =

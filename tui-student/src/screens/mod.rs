@@ -18,7 +18,6 @@ pub mod history;
 pub mod home;
 pub mod keys;
 mod layout;
-pub mod mark_read;
 pub mod more_time;
 pub mod outbox;
 pub mod practice;

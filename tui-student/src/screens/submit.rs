@@ -66,6 +66,8 @@ pub struct SubmitScreen {
     submit_after_scan: bool,
     /// Whether to include junk files, such as `node_modules`.
     with_junk: bool,
+    /// Says that the files fail public tests.
+    test_warning: Option<String>,
 }
 
 impl SubmitScreen {
@@ -85,7 +87,13 @@ impl SubmitScreen {
             draft_request: None,
             submit_after_scan: false,
             with_junk: false,
+            test_warning: None,
         }
+    }
+
+    /// Adds a warning about the files' test results to the review.
+    pub fn with_test_warning(self, test_warning: Option<String>) -> Self {
+        Self { test_warning, ..self }
     }
 
     fn scan_files(&mut self, cx: &mut Cx<'_, Student>) {
@@ -239,6 +247,9 @@ impl SubmitScreen {
         if let Some(due) = model.assignment(&self.assignment_ref).and_then(words::effective_due_date) {
             let style = words::due_style(Some(due), false, ctx);
             lines.push(Line::from(vec![label("due"), Span::styled(ctx.relative_time(due), style)]));
+        }
+        if let Some(warning) = &self.test_warning {
+            lines.push(Line::from(vec![label("tests"), Span::styled(warning.clone(), theme.warn)]));
         }
         if !self.text.is_empty() {
             let first = text::clean(self.text.lines().next().unwrap_or_default());
@@ -504,6 +515,7 @@ impl Screen<Student> for SubmitScreen {
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
         if let Some(ScreenResult::Files(paths)) = cx.model.take_screen_result(&self.assignment_ref) {
             self.paths = paths;
+            self.test_warning = None;
             self.scan_files(cx);
         }
         if self.failure.as_ref().is_some_and(|failure| failure.has_reason("QUEUED")) {

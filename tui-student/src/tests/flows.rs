@@ -269,11 +269,11 @@ fn digit_keys_switch_tabs_unless_user_is_typing_a_filter() {
     settle(&mut harness);
     harness.keys("5");
     settle(&mut harness);
-    harness.assert_shows("with missing work as 0");
+    harness.assert_shows("Current grade");
     harness.keys("/ 1");
-    harness.assert_shows("with missing work as 0");
+    harness.assert_shows("Current grade");
     harness.keys("esc 1");
-    harness.assert_hides("with missing work as 0");
+    harness.assert_hides("Current grade");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod allowances;
+mod changes;
 mod chat;
 mod courses;
 mod drafts;
@@ -11,6 +12,7 @@ mod flows;
 mod home;
 mod late;
 mod more_pictures;
+mod numbers;
 mod pictures;
 mod practice;
 mod quizzes;

@@ -75,6 +75,7 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Home => {
             Message::Home(result_for(mode, home).map(|home| v1::GetHomeResponse { now_ms: NOW_MS, ..home }))
         }
+        Effect::Read(Read::LatestAnnouncements(_)) => Message::LatestAnnouncements(result_for(mode, Vec::new)),
         Effect::Read(Read::Course(_)) => Message::Course(result_for(mode, course)),
         Effect::Read(Read::Assignments(_)) => Message::Assignments(result_for(mode, assignments)),
         Effect::Read(Read::Assignment(place)) => {

@@ -229,4 +229,58 @@ fn working_folder_can_be_submitted_from_workbench() {
     harness.keys("ctrl-s");
     harness.settle(answer);
     harness.assert_shows("Your submission to cs101/hw2");
+    harness.assert_shows("2 of 4 public tests failed.");
+}
+
+#[test]
+fn editor_creates_file_that_test_needs() {
+    let mut harness = start(dark());
+    save_file(&mut harness, 1);
+    let mut check = local_check();
+    check.report.as_mut().unwrap().tests[2].output =
+        "python3: can't open file '/home/runner/work/submission/submission/keys.py'".into();
+    let run = harness.take(is_run).unwrap();
+    harness.finish(&run, vec![Message::LocalTests(Ok(check))]);
+    harness.assert_shows("This test needs keys.py. Press e to create it.");
+    harness.keys("e");
+    assert_eq!(harness.kit_work().next(), Some(&KitWork::EditFile(folder().join("keys.py"), None)));
+}
+
+#[test]
+fn new_file_opens_in_editor() {
+    let mut harness = start(dark());
+    harness.type_text("n../queue.py\n");
+    harness.assert_shows("no such folder");
+    harness.keys("esc");
+    harness.type_text("nqueue.py\n");
+    assert_eq!(harness.kit_work().collect::<Vec<_>>(), [&KitWork::EditFile(folder().join("queue.py"), None)]);
+}
+
+#[test]
+fn explanation_waits_for_running_tests() {
+    for (passed, expected) in [(true, "That test passes now."), (false, "The index is past the end.")] {
+        let mut harness = start(dark());
+        save_file(&mut harness, 1);
+        harness.keys("j a");
+        assert!(!harness.effects().any(|effect| matches!(effect, Effect::Read(Read::TestedFiles(..)))));
+        let mut check = local_check();
+        check.report.as_mut().unwrap().tests[3].passed = passed;
+        let run = harness.take(is_run).unwrap();
+        harness.finish(&run, vec![Message::LocalTests(Ok(check))]);
+        harness.settle(answer);
+        harness.assert_shows(expected);
+    }
+}
+
+#[test]
+fn missing_library_is_no_file_to_create() {
+    let mut harness = start(dark());
+    save_file(&mut harness, 1);
+    let mut check = local_check();
+    check.report.as_mut().unwrap().tests[2].output =
+        "File \"/work/sort.py\", line 1\nModuleNotFoundError: No module named 'numpy'".into();
+    let run = harness.take(is_run).unwrap();
+    harness.finish(&run, vec![Message::LocalTests(Ok(check))]);
+    harness.keys("e");
+    assert_eq!(harness.kit_work().next(), Some(&KitWork::EditFile(folder().join("sort.py"), Some(1))));
 }

@@ -5,7 +5,7 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::{App, Layer, Overlay, Toast};
-use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE};
+use crate::action::{Action, BACK, CLUSTER, GLOBAL, HELP, PALETTE, QUIT};
 use crate::cluster::panel::{self, Panel};
 use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
@@ -106,7 +106,10 @@ impl<P: Program> App<P> {
         let headline = text::clean(&P::headline(&self.model));
         let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
         let title = |layer: &Layer<P>| text::clean(&layer.screen.title(&self.model));
-        let titles: Vec<String> = self.layers.iter().map(title).collect();
+        let mut titles: Vec<String> = self.layers.iter().map(title).collect();
+        if self.layers.last().is_some_and(|layer| layer.screen.is_home()) {
+            titles.insert(0, "Lectern".into());
+        }
         let from = |first: usize| breadcrumbs(&titles[first..], ctx);
         let free = usize::from(area.width - headline_width).saturating_sub(from(0).width() + 1);
         let area = self.view_health(area, free, canvas);
@@ -179,9 +182,10 @@ impl<P: Program> App<P> {
             (!key.is_empty() && self.disabled(action).is_none()).then_some(Entry { action, key, label })
         };
         let mut x = area.x;
-        for entry in
-            entries_that_fit(scope.actions().filter(|action| action.bar).filter_map(entry).collect(), area.width)
-        {
+        // There is nothing to go back to from the home.
+        let quits = layer.screen.is_home() && !typing;
+        let actions = scope.actions().filter(|it| it.bar).map(|it| if quits && *it == BACK { &QUIT } else { it });
+        for entry in entries_that_fit(actions.filter_map(entry).collect(), area.width) {
             let cell = Rect { x, width: entry.width(), ..area };
             x = cell.right().saturating_add(GAP);
             self.click_targets.borrow_mut().push((cell, entry.action));
@@ -231,7 +235,7 @@ const GAP: u16 = 2;
 fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
     let first = entries.iter().position(|entry| !GLOBAL.actions.contains(entry.action));
     let rank = |at: usize| match *entries[at].action {
-        BACK | HELP => 0,
+        BACK | QUIT | HELP => 0,
         _ if Some(at) == first || entries[at].key == "enter" => 1,
         PALETTE => 2,
         _ => 3,

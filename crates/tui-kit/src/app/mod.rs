@@ -3,6 +3,7 @@
 //! This module doesn't read the clock, access the terminal or spawn tasks. The runtime (or a test) passes inputs to the
 //! app and performs the work that the app returns.
 
+mod changes;
 mod confirm;
 mod dock;
 mod finder;
@@ -29,6 +30,7 @@ use crate::render_context::RenderContext;
 use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput, Work};
 use crate::theme::Theme;
 
+use changes::{Backlog, Gathering};
 use confirm::{ConfirmDialog, OnConfirm};
 use dock::DockState;
 use finder::Finder;
@@ -76,6 +78,8 @@ pub struct TerminalRequest {
 struct Layer<P: Program> {
     id: ScreenId,
     screen: Box<dyn Screen<P>>,
+    /// The changes on the server since the screen was hidden.
+    missed: Backlog,
 }
 
 struct Toast {
@@ -108,6 +112,7 @@ pub struct App<P: Program> {
     /// Whether the input being handled came from the user (a key, a paste or the mouse).
     is_user_input: bool,
     link: LinkStatus,
+    gathering: Gathering,
     cluster: History,
     is_panel_open: bool,
     keymap: Keymap,
@@ -145,6 +150,7 @@ impl<P: Program> App<P> {
             toast: None,
             is_user_input: false,
             link: LinkStatus::default(),
+            gathering: Gathering::default(),
             cluster: History::default(),
             is_panel_open: false,
             keymap,
@@ -261,7 +267,8 @@ impl<P: Program> App<P> {
         let toast = self.toast.as_ref().and_then(|toast| toast.until_ms);
         let link = self.link.wakes_at(self.local_ms);
         let screen = self.layers.last().and_then(|layer| layer.screen.wakes_at(&self.model, self.now_ms()));
-        let soonest = [toast, link, screen.map(|at| at - self.offset_ms)].into_iter().flatten().min()?;
+        let soonest =
+            [toast, link, self.gathering.due_ms, screen.map(|at| at - self.offset_ms)].into_iter().flatten().min()?;
         // Enforce a minimum delay. Otherwise, a screen that returns a time in the past would cause a busy loop.
         Some(soonest.max(self.local_ms + MIN_WAKE_DELAY_MS))
     }
@@ -471,10 +478,7 @@ impl<P: Program> App<P> {
                 self.with_screen(id, |screen, cx| screen.on_kit_answer(request, answer, cx));
             }
             Incoming::Kit { to: None, .. } => {}
-            Incoming::Changed(change) => {
-                self.with_model(|cx| P::changed(&change, cx));
-                self.each_screen(|screen, cx| screen.changed(&change, cx));
-            }
+            Incoming::Changed(change) => self.server_changed(change),
             Incoming::Link(link) => self.link_changed(link),
             Incoming::Cluster(sample) => self.cluster.record(sample.as_deref(), self.local_ms),
         }
@@ -484,7 +488,9 @@ impl<P: Program> App<P> {
         if let Some(message) = self.link.update(link, self.local_ms) {
             self.show_toast_from(None, Tone::Good, message);
             // Reads that failed during the outage are not retried, and the server sends no event for them.
-            self.incoming(Incoming::Changed(Change::Resync { index: 0 }));
+            let resync = Change::Resync { index: 0 };
+            self.with_model(|cx| P::changed(&resync, cx));
+            self.tell_screens(&resync);
             self.with_top(|screen, cx| screen.act(&REFRESH, cx));
         }
     }
@@ -500,6 +506,8 @@ impl<P: Program> App<P> {
     /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that the screens
     /// requested.
     fn process_output(&mut self) -> Vec<Issued<P>> {
+        self.apply_moves();
+        self.deliver_deferred();
         self.apply_moves();
         self.sync_dock();
         if let Some(at) = self.out.cluster_time.take() {
@@ -573,7 +581,7 @@ impl<P: Program> App<P> {
     fn open(&mut self, at: usize, screen: Box<dyn Screen<P>>) {
         let id = ScreenId(self.next_screen);
         self.next_screen += 1;
-        self.layers.insert(at.min(self.layers.len()), Layer { id, screen });
+        self.layers.insert(at.min(self.layers.len()), Layer { id, screen, missed: Backlog::default() });
         self.with_screen(id, |screen, cx| screen.opened(cx));
     }
 

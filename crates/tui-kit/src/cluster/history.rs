@@ -129,7 +129,7 @@ impl History {
                 continue;
             }
             self.elected_term = change.term;
-            let took = match change.at_ms.saturating_sub(changes[previous + 1].at_ms) {
+            let took = match election_ms(changes, change.term).unwrap_or(0) {
                 ms @ 1..1_000 => format!(" in {ms} ms"),
                 ms @ 1_000.. => format!(" in {} s", ms / 1000),
                 _ => " leader".to_owned(),
@@ -175,6 +175,13 @@ impl History {
             roles.record_span(since_ms.unwrap_or(now_ms), now_ms, value);
         }
     }
+}
+
+/// Returns how long a node was without a leader before it saw the leader of `term`, if it knew an earlier one.
+pub fn election_ms(changes: &[LeadershipChange], term: u64) -> Option<i64> {
+    let won = changes.iter().position(|change| change.term == term && change.leader_id != 0)?;
+    let previous = changes[..won].iter().rposition(|change| change.leader_id != 0)?;
+    Some(changes[won].at_ms.saturating_sub(changes[previous + 1].at_ms)).filter(|ms| *ms > 0)
 }
 
 fn role_of(number: u64, health: Option<&Health>) -> Option<Role> {

@@ -10,3 +10,5 @@ pub(crate) mod panel;
 pub(crate) mod poll;
 #[cfg(test)]
 mod tests;
+
+pub use history::election_ms;

@@ -94,8 +94,10 @@ impl<P: Program> Harness<P> {
         self.input(Input::Incoming(Incoming::Cluster(sample.map(Box::new))));
     }
 
-    /// Notifies the program of a change on the server.
+    /// Notifies the program of a change on the server. If the program gathers changes, the screens get it without
+    /// that delay.
     pub fn change(&mut self, change: Change) {
+        self.app.skip_gathering();
         self.input(Input::Incoming(Incoming::Changed(change)));
     }
 

@@ -329,7 +329,7 @@ impl Screen<Student> for Draft {
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
         if concerns(change, None, &[v1::EventKind::Draft]) {
-            self.read_server(cx);
+            self.on_remote_changed(change, cx);
         }
     }
 

@@ -3,11 +3,13 @@
 
 use lectern_client::new_key;
 use lectern_proto::v1;
+use lectern_tui_kit::program::Change;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{Cx, Screen as _, Tone};
 
 use super::{BufferedInput, Draft};
 use crate::drafts::{LOST_REVISION, LocalDraft};
+use crate::echoes::Echoes;
 use crate::effects::{Effect, OtherVersion, Read};
 use crate::program::Student;
 
@@ -40,6 +42,9 @@ pub(super) struct Remote {
     /// The editor revision whose text is saved on the server.
     pub(super) saved_revision: Option<u64>,
     pub(super) saving: Option<Saving>,
+    echoes: Echoes,
+    /// The events that arrived during the save in flight. Its response tells which of them is its echo.
+    early_events: Vec<Change>,
     /// The transient error that is delaying the save in flight.
     pub(super) retry_error: Option<Failure>,
     /// The error from the last failed load or save.
@@ -124,6 +129,15 @@ impl Draft {
         self.remote.needs_reload = self.remote.reading.is_some() || self.remote.saving.is_some();
         if !self.remote.needs_reload {
             self.remote.reading = Some(cx.request(Effect::Read(Read::ServerDraft(self.assignment_ref.clone()))));
+        }
+    }
+
+    /// Reloads the server's draft, unless this screen made the change.
+    pub(super) fn on_remote_changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+        if self.remote.saving.is_some() {
+            self.remote.early_events.push(change.clone());
+        } else if !self.remote.echoes.take(change) {
+            self.read_server(cx);
         }
     }
 
@@ -256,7 +270,10 @@ impl Draft {
         self.remote.retry_error = None;
         match saved {
             Ok(response) => {
-                let revision = response.saved.unwrap_or_default().revision;
+                let v1::DraftRevision { revision, saved_at_ms, .. } = response.saved.unwrap_or_default();
+                if response.conflicting_revision.is_none() {
+                    self.remote.echoes.expect(v1::EventKind::Draft, saved_at_ms);
+                }
                 self.remote.base = revision;
                 self.remote.saved_revision = Some(saving.revision);
                 let is_shown = saving.revision == self.editor.revision();
@@ -276,6 +293,9 @@ impl Draft {
                 self.text_changed(cx);
             }
             Err(failure) => self.remote.failure = Some(failure),
+        }
+        for change in std::mem::take(&mut self.remote.early_events) {
+            self.remote.needs_reload |= !self.remote.echoes.take(&change);
         }
         self.reload_if_needed(cx);
     }

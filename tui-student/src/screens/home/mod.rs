@@ -17,12 +17,12 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::Change;
+use lectern_tui_kit::program::{Change, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
 use lectern_tui_kit::shared::calendar::{CALENDAR, CalendarScreen};
-use lectern_tui_kit::shared::courses::{self, CourseRow};
+use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
 use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
@@ -46,7 +46,7 @@ use crate::screens::outbox::OutboxListing;
 use crate::screens::quiz::sheet;
 use crate::screens::quiz::view::timer_changes_at;
 use crate::screens::workbench::Workbench;
-use tables::{courses_table, grades_table, unread_table};
+use tables::{CourseEntry, courses_table, grades_table, unread_table};
 use task::Task;
 
 /// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
@@ -81,7 +81,7 @@ pub struct Home {
     /// The timestamp of the displayed data, if that data came from the local cache.
     cached_at_ms: Option<i64>,
     due: Table<Task>,
-    courses: Table<CourseRow>,
+    courses: Table<CourseEntry>,
     /// Whether past courses are shown.
     show_past_courses: bool,
     invitation_reply: account::InvitationPrompt,
@@ -123,13 +123,14 @@ impl Default for Home {
 
 impl Home {
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
+        cx.model.stale_home.is_stale = false;
         self.home.load(cx, Effect::Home);
     }
 
     /// Fills the tables from the loaded data. If the focused section is now hidden, moves the focus to another section.
     fn update_tables(&mut self, cx: &Cx<'_, Student>) {
         let home = self.home.value().cloned().unwrap_or_default();
-        self.courses.set_rows(courses::rows(&home, self.show_past_courses));
+        self.courses.set_rows(tables::course_entries(&home, self.show_past_courses));
         self.due.set_rows(task::tasks(&home, cx.model, &self.running_attempts, cx.now_ms));
         self.unread.set_rows(home.unread);
         self.grades.set_rows(home.grades);
@@ -169,9 +170,8 @@ impl Home {
         section != Section::Unread || !self.unread.rows().is_empty()
     }
 
-    /// Returns the visible sections, in the order of their numbers.
-    fn shown_sections(&self) -> impl Iterator<Item = Section> {
-        Section::ALL.into_iter().filter(|section| self.is_shown(*section))
+    fn selected_course(&self) -> Option<&CourseRow> {
+        self.courses.selected().map(|entry| &entry.row)
     }
 
     /// Returns the selected task if it has test results.
@@ -255,7 +255,7 @@ impl Home {
     }
 
     fn open_course(&mut self, cx: &mut Cx<'_, Student>) {
-        match self.courses.selected() {
+        match self.courses.selected().map(|entry| &entry.row) {
             Some(CourseRow::Open(course)) => cx.push(Course::new(&course.slug)),
             Some(CourseRow::Past { .. }) => {
                 self.show_past_courses = !self.show_past_courses;
@@ -272,7 +272,7 @@ impl Home {
 
     /// Returns the selected course invitation, if the courses section has the focus.
     fn selected_invitation(&self) -> Option<&v1::ClosedCourse> {
-        self.courses.selected().filter(|_| self.focus == Section::Courses).and_then(CourseRow::invitation)
+        self.selected_course().filter(|_| self.focus == Section::Courses).and_then(CourseRow::invitation)
     }
 
     fn ask_to_sign_out(&mut self, cx: &mut Cx<'_, Student>) {
@@ -341,14 +341,16 @@ impl Home {
 
     fn view_section(&self, section: Section, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
         let focused = self.focus == section;
-        let number = self.shown_sections().take_while(|shown| *shown != section).count() + 1;
+        let number = section as usize + 1;
+        let is_cut = section == Section::Unread && self.courses.rows().iter().any(|entry| entry.has_more);
+        let title = if is_cut { "Unread: the newest (! for all)" } else { section.title() };
         let inner = if framed {
-            canvas.numbered_pane(area, number, section.title(), focused)
+            canvas.numbered_pane(area, number, title, focused)
         } else {
             let theme = canvas.ctx.theme;
             let style = if focused { theme.accent } else { theme.title };
             let count = Span::styled(format!("  {}", self.count(section)), theme.dim);
-            canvas.line(area, Line::from(vec![Span::styled(format!("{number} {}", section.title()), style), count]));
+            canvas.line(area, Line::from(vec![Span::styled(format!("{number} {title}"), style), count]));
             Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
         };
         match section {
@@ -375,7 +377,7 @@ impl Home {
             Section::Due => self.due.selected().map(|task| preview::for_task(task, model, width, ctx)),
             Section::Courses => {
                 let tasks = || self.due.rows().iter();
-                self.courses.selected().map(|row| preview::for_course(row, tasks(), width, ctx))
+                self.selected_course().map(|row| preview::for_course(row, tasks(), width, ctx))
             }
             Section::Unread => self.unread.selected().map(|item| preview::for_unread(item, width, ctx)),
             Section::Grades => self.grades.selected().map(|grade| preview::for_grade(grade, width, ctx)),
@@ -439,7 +441,8 @@ impl Screen<Student> for Home {
         let reason = match *action {
             account::DECLINE if self.selected_invitation().is_none() => "No invitation is selected.",
             TESTS if self.tested_task().is_none() => "Select work that has test results.",
-            _ if panel_index(action).is_some_and(|at| at >= self.shown_sections().count()) => "There is no such panel.",
+            _ if panel_index(action).is_some_and(|at| at >= Section::ALL.len()) => "There is no such panel.",
+            _ if panel_index(action).is_some_and(|at| !self.is_shown(Section::ALL[at])) => "Nothing is unread.",
             _ => return None,
         };
         Some(reason.into())
@@ -500,7 +503,7 @@ impl Screen<Student> for Home {
                     cx.push(Workbench::new(task.assignment_ref()));
                 }
             }
-            _ => match panel_index(action).and_then(|at| self.shown_sections().nth(at)) {
+            _ => match panel_index(action).and_then(|at| Section::ALL.get(at).copied()) {
                 Some(section) => self.focus = section,
                 None => return self.focused_table().act(action),
             },
@@ -588,6 +591,16 @@ impl Screen<Student> for Home {
         if kind != Some(v1::EventKind::Audit) {
             self.load(cx);
         }
+    }
+
+    /// Other screens take the list of courses from the home.
+    fn needs_while_hidden(&self, change: &Change, _model: &Model) -> bool {
+        matches!(change, Change::Event(_))
+            && concerns(change, None, &[v1::EventKind::Course, v1::EventKind::Enrollment])
+    }
+
+    fn is_home(&self) -> bool {
+        true
     }
 
     fn woke(&mut self, cx: &mut Cx<'_, Student>) {

@@ -2,41 +2,63 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::shared::courses::CourseRow;
+use lectern_tui_kit::shared::courses::{self, CourseRow};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use crate::words;
 
+/// A row of the table of courses.
+pub struct CourseEntry {
+    pub row: CourseRow,
+    /// The course's rows in the panel of unread items. A thread is one item, however many of its messages are new.
+    unread: usize,
+    /// Whether the course has unread items that didn't fit into that panel.
+    pub has_more: bool,
+}
+
+/// Returns the rows of the table of courses.
+pub fn course_entries(home: &v1::GetHomeResponse, show_past: bool) -> Vec<CourseEntry> {
+    let entry = |row: CourseRow| {
+        let items = || home.unread.iter().filter(|item| item.course_slug == row.slug());
+        let listed: u32 = items().map(|item| item.count.max(1)).sum();
+        let all = row.course().map_or(0, |it| it.unread_announcements + it.unread_messages + it.unread_notifications);
+        CourseEntry { unread: items().count(), has_more: all > listed, row }
+    };
+    courses::rows(home, show_past).into_iter().map(entry).collect()
+}
+
 /// Creates the table of courses, with an unread count for each course.
-pub fn courses_table() -> Table<CourseRow> {
+pub fn courses_table() -> Table<CourseEntry> {
     let columns = vec![
-        Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
+        Column::new("title", Width::Fill(1), |CourseEntry { row, .. }: &CourseEntry, ctx| {
             let style = if row.course().is_some() { ctx.theme.text } else { ctx.theme.dim };
             Line::styled(row.title(), style)
         })
         .min_width(20),
-        Column::new("course", Width::Fixed(8), |row: &CourseRow, ctx| {
+        Column::new("course", Width::Fixed(8), |CourseEntry { row, .. }: &CourseEntry, ctx| {
             Line::styled(row.name().to_owned(), ctx.theme.dim)
         })
         .drop_order(1),
         Column::new("new", Width::Fixed(12), unread_cell),
     ];
     let empty = "You aren't enrolled in any course yet. Press J to join one with a code.";
-    Table::new(columns, |row| row.slug().to_owned(), empty)
+    Table::new(columns, |entry| entry.row.slug().to_owned(), empty)
 }
 
 /// Formats a course's unread count, such as `● 3 unread`.
-fn unread_cell(row: &CourseRow, ctx: &RenderContext) -> Line<'static> {
-    let Some(course) = row.course() else {
-        let style = if row.invitation().is_some() { ctx.theme.accent } else { ctx.theme.dim };
-        return Line::styled(row.note(), style);
-    };
-    match course.unread_announcements + course.unread_messages + course.unread_notifications {
-        0 => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
-        unread => Line::styled(format!("{} {unread} unread", ctx.glyphs.unread), ctx.theme.info),
+fn unread_cell(entry: &CourseEntry, ctx: &RenderContext) -> Line<'static> {
+    if entry.row.course().is_none() {
+        let style = if entry.row.invitation().is_some() { ctx.theme.accent } else { ctx.theme.dim };
+        return Line::styled(entry.row.note(), style);
     }
+    let count = match (entry.unread, entry.has_more) {
+        (0, false) => return Line::styled(ctx.glyphs.dash, ctx.theme.dim),
+        (unread, false) => unread.to_string(),
+        (unread, true) => format!("{}+", unread.max(1)),
+    };
+    Line::styled(format!("{} {count} unread", ctx.glyphs.unread), ctx.theme.info)
 }
 
 /// Creates the table of unread items.

@@ -1,5 +1,6 @@
 //! The quiz overview screen, shown before and after an attempt. It lists the quiz's rules and the student's attempts.
 
+mod announcements;
 mod essay;
 mod field;
 pub mod question_view;

@@ -21,13 +21,17 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 
+use super::announcements::Announcements;
 use super::field::Field;
 use super::sheet::{
     SaveOutcome, SaveState, Sheet, is_answered, is_complete, is_open, is_typed, pick_option, with_newer_answers,
 };
 use super::view;
-use crate::actions::{CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION, TAKE_QUIZ_SCOPE};
+use crate::actions::{
+    CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION, READ_ANNOUNCEMENTS, TAKE_QUIZ_SCOPE,
+};
 use crate::answers::AnswerRequest;
+use crate::echoes::Echoes;
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
@@ -56,12 +60,16 @@ pub struct QuizAttemptScreen {
     autosave_timer: Option<RequestId>,
     finish_prompt: Option<RequestId>,
     finish_request: Mutation<()>,
+    announcements: Announcements,
+    echoes: Echoes,
 }
 
 impl QuizAttemptScreen {
     /// Creates the screen for attempt `number` of a quiz.
     pub fn new(assignment_ref: AssignmentRef, number: u32) -> Self {
         Self {
+            announcements: Announcements::new(&assignment_ref.course),
+            echoes: Echoes::default(),
             assignment_ref,
             number,
             attempt: LiveQuery::default(),
@@ -252,6 +260,9 @@ impl QuizAttemptScreen {
         result: Result<v1::SaveAnswerResponse, Failure>,
         cx: &mut Cx<'_, Student>,
     ) {
+        if let Ok(saved) = &result {
+            self.echoes.expect(v1::EventKind::Quiz, saved.saved_at_ms);
+        }
         let ends_at_ms = result.as_ref().ok().map(|saved| saved.ends_at_ms);
         let Some(attempt) = self.attempt.value_mut() else { return };
         if let Some(ends_at_ms) = ends_at_ms {
@@ -309,6 +320,7 @@ impl Screen<Student> for QuizAttemptScreen {
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
         self.load(cx);
+        self.announcements.load(cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
@@ -337,6 +349,7 @@ impl Screen<Student> for QuizAttemptScreen {
                 self.set_answer(Answer::default(), cx);
             }
             FINISH => self.ask_to_finish(cx),
+            READ_ANNOUNCEMENTS => self.announcements.open(self.attempt.value(), cx),
             REFRESH => self.load(cx),
             UNDO | REDO => return self.input.as_mut().is_some_and(|field| field.act(action)),
             _ => match OPTIONS.iter().position(|option| option == action) {
@@ -440,7 +453,7 @@ impl Screen<Student> for QuizAttemptScreen {
                     }
                 }
             },
-            _ => return,
+            other => return self.announcements.received(request, other, cx),
         }
         if self.attempt.is_stale() {
             self.load(cx);
@@ -464,7 +477,8 @@ impl Screen<Student> for QuizAttemptScreen {
         // Ignore quiz events while saving. Our own save triggers such an event, and the save's response already has the
         // new data.
         let kinds: &[_] = if self.sheet.all_saved() { &[Assignment, Grade, Quiz] } else { &[Assignment, Grade] };
-        if program::concerns(change, None, kinds) {
+        self.announcements.changed(change, cx);
+        if !self.echoes.take(change) && program::concerns(change, None, kinds) {
             self.load(cx);
         }
     }
@@ -499,6 +513,7 @@ impl Screen<Student> for QuizAttemptScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         if let Some(area) = placeholders::draw_load_state(self.attempt.remote(), "the attempt", area, canvas) {
+            let area = self.announcements.view(self.attempt.value(), area, canvas);
             view::draw(self, area, canvas);
         }
     }

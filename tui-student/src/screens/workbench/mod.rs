@@ -3,6 +3,7 @@
 //! student presses a key.
 
 mod difference;
+mod new_file;
 mod results;
 mod view;
 
@@ -13,7 +14,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_cli::public_tests::ALLOW_SETUP;
 use lectern_cli::{guest, remote_tests};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, Scope, UP, panel_index};
+use lectern_tui_kit::action::{Action, BACK, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, Scope, UP, panel_index};
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::placeholders::failure_message;
 use lectern_tui_kit::program::{Change, KitAnswer, concerns};
@@ -21,13 +22,15 @@ use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone};
 use lectern_tui_kit::subject::{FailedTest, Subject};
-use lectern_tui_kit::widgets::Part as _;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::Table;
+use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::{Position, Rect};
 
 use crate::actions::{
-    EDIT_FILE, NEXT_PANEL, RUN_ON_SERVER, START, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE,
+    EDIT_FILE, NEW_FILE, NEXT_PANEL, RUN_ON_SERVER, START, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE,
 };
 use crate::effects::{Effect, Message, Read, WorkFile};
 use crate::model::{AssignmentRef, Model};
@@ -84,6 +87,12 @@ pub struct Workbench {
     files: Table<WorkFile>,
     /// The file that the `e` key opens in the editor, and the line number from the selected test's output, if any.
     target: Option<(WorkFile, Option<u32>)>,
+    /// The file that the selected test needs and the folder lacks. The `e` key then creates it.
+    missing: Option<String>,
+    /// The name of a new file, while the student types it.
+    new_name: Option<LineInput>,
+    /// The key of the test to explain once the current run has ended.
+    to_explain: Option<String>,
     code: SourceView,
     focus: Panel,
     scroll: Scroll,
@@ -109,6 +118,9 @@ impl Workbench {
             tests: results::tests_table(),
             files: results::files_table(),
             target: None,
+            missing: None,
+            new_name: None,
+            to_explain: None,
             code: SourceView::default(),
             focus: Panel::Tests,
             scroll: Scroll::default(),
@@ -262,7 +274,14 @@ impl Workbench {
 
     /// Shows the selected file, or else the file that the selected test is about.
     fn update_code(&mut self, cx: &mut Cx<'_, Student>) {
+        let failed = self.tests.selected().filter(|row| row.has_failed() || row.is_message);
+        self.missing = failed
+            .filter(|_| self.folder.is_some() && matches!(self.focus, Panel::Tests | Panel::Result))
+            // If the student's own line failed, such as the import of a library, that line is the place to edit.
+            .filter(|row| results::culprit(Some(&row.test), self.files.rows()).is_none_or(|(_, line)| line.is_none()))
+            .and_then(|row| new_file::missing(&row.test.output, self.files.rows()));
         let target = match (self.focus, &self.target) {
+            _ if self.missing.is_some() => None,
             (Panel::Files, _) => self.files.selected().map(|file| (file, None)),
             (Panel::Code, Some((shown, line))) => {
                 self.files.rows().iter().find(|file| file.name == shown.name).map(|file| (file, *line))
@@ -280,13 +299,54 @@ impl Workbench {
     }
 
     fn edit(&self, cx: &mut Cx<'_, Student>) {
-        if let (Some((file, line)), Some(folder)) = (&self.target, &self.folder) {
-            cx.kit(KitWork::EditFile(folder.join(&file.name), *line));
+        if let Some(name) = &self.missing {
+            self.open_editor(name, None, cx);
+        } else if let Some((file, line)) = &self.target {
+            self.open_editor(&file.name, *line, cx);
         }
     }
 
+    fn open_editor(&self, name: &str, line: Option<u32>, cx: &mut Cx<'_, Student>) {
+        if let Some(folder) = &self.folder {
+            cx.kit(KitWork::EditFile(folder.join(name), line));
+        }
+    }
+
+    fn is_running(&self) -> bool {
+        self.server.pending.is_some() || self.local.remote().is_loading()
+    }
+
+    /// Returns true if the shown results may be older than the files. An explanation would then pair old output with
+    /// new code.
+    fn is_outdated(&self) -> bool {
+        let has_unsent_edits = self.server.latest.is_some() && self.server.sent.as_deref() != Some(self.files.rows());
+        self.shows_folder() && (self.is_running() || has_unsent_edits)
+    }
+
+    fn explain_after_run(&mut self, cx: &mut Cx<'_, Student>) {
+        let has_ended = !self.is_running();
+        let Some(key) = self.to_explain.take_if(|_| has_ended).filter(|_| self.shows_folder()) else { return };
+        if self.tests.rows().iter().any(|row| row.key == key && row.test.passed) {
+            cx.toast(Tone::Good, "That test passes now.");
+        } else {
+            self.try_act(&WHY, cx);
+        }
+    }
+
+    /// Returns what the student should know about the folder's tests before submitting it.
+    fn test_warning(&self) -> Option<String> {
+        if self.is_outdated() {
+            return Some("Your latest changes were not tested yet.".into());
+        }
+        let check = self.server.latest.as_ref().map_or(self.local.value(), |run| run.check.as_ref());
+        let tests = &check.filter(|_| self.can_test_folder())?.report.as_ref()?.tests;
+        let failed = tests.iter().filter(|test| !test.passed).count();
+        (failed > 0).then(|| format!("{failed} of {} failed.", text::count(tests.len() as u64, "public test")))
+    }
+
     fn failed_test(&self) -> Option<FailedTest> {
-        let (row, check) = (self.tests.selected().filter(|row| row.has_failed())?, self.check()?);
+        let row = self.tests.selected().filter(|row| row.has_failed() && !self.is_outdated())?;
+        let check = self.check()?;
         Some(FailedTest {
             assignment_ref: self.assignment_ref.clone(),
             attempt: check.attempt,
@@ -328,12 +388,14 @@ impl Screen<Student> for Workbench {
         let reason = match *action {
             START => return self.start_disabled_reason(model),
             WHY if !self.tests.selected().is_some_and(Row::has_failed) => "Select a failed test.",
-            EDIT_FILE | SUBMIT_FOLDER | SWITCH_RESULTS | RUN_ON_SERVER if self.folder.is_none() => {
+            WHY if self.is_outdated() && !self.is_running() => "Your files have changed. Press r to test them first.",
+            EDIT_FILE if self.missing.is_some() => return None,
+            EDIT_FILE | NEW_FILE | SUBMIT_FOLDER | SWITCH_RESULTS | RUN_ON_SERVER if self.folder.is_none() => {
                 "There is no folder for this work."
             }
             RUN_ON_SERVER if self.server.pending.is_some() => "The tests are running on the server.",
             EDIT_FILE | SUBMIT_FOLDER | RUN_ON_SERVER if self.files.rows().is_empty() => {
-                "Your folder has no files yet."
+                "Your folder has no files yet. Press n to create one."
             }
             SWITCH_RESULTS if self.submitted.value().is_none() => "No attempt has been tested yet.",
             SWITCH_RESULTS if !self.can_test_folder() => "The tests did not run on this machine.",
@@ -360,7 +422,15 @@ impl Screen<Student> for Workbench {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        // A student who has moved on must not be interrupted.
+        self.to_explain = None;
         match *action {
+            BACK if self.new_name.is_some() => self.new_name = None,
+            NEW_FILE => self.new_name = Some(LineInput::default()),
+            WHY if self.is_outdated() => {
+                self.to_explain = self.tests.selected().map(|row| row.key.clone());
+                cx.toast(Tone::Plain, "Waiting for the tests to finish.");
+            }
             START => drop(cx.request(Effect::StartFolder(self.assignment_ref.clone()))),
             EDIT_FILE => self.edit(cx),
             RUN_ON_SERVER if self.server.sent.is_none() => self.ask_to_run_on_server(cx),
@@ -392,6 +462,24 @@ impl Screen<Student> for Workbench {
         }
         self.update_code(cx);
         true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        self.new_name.as_ref().map(|input| input as &dyn Part)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        self.new_name.as_mut().map(|input| input as &mut dyn Part)
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        let Some(input) = self.new_name.as_ref().filter(|_| outcome == Outcome::Chosen) else { return };
+        let name = input.text().trim();
+        if let Some(problem) = new_file::problem(name, self.files.rows()) {
+            return cx.toast(Tone::Bad, problem);
+        }
+        self.open_editor(name, None, cx);
+        self.new_name = None;
     }
 
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
@@ -426,7 +514,8 @@ impl Screen<Student> for Workbench {
             Message::LocalTests(result) => self.tests_ran(request, result, cx),
             Message::RemoteTests(result) => self.server_ran(result, cx),
             Message::FolderPaths(Ok(paths)) => {
-                cx.push(SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths));
+                let review = SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths);
+                cx.push(review.with_test_warning(self.test_warning()));
             }
             Message::FolderPaths(Err(failure)) => {
                 cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure)));
@@ -434,6 +523,7 @@ impl Screen<Student> for Workbench {
             other => drop(self.submitted.received(request, other, &self.assignment_ref, LATEST, cx)),
         }
         self.update_tests();
+        self.explain_after_run(cx);
         self.update_code(cx);
     }
 

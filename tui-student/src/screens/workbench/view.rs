@@ -25,7 +25,11 @@ pub(super) struct Detail {
 impl Workbench {
     pub(super) fn draw(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let lines = self.header_lines(model, area, canvas.ctx);
-        let area = header::draw(lines, area, canvas);
+        let mut area = header::draw(lines, area, canvas);
+        if let Some(input) = &self.new_name {
+            input.view("New file: ", Rect { height: area.height.min(1), ..area }, canvas, true);
+            area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
+        }
         let tests_height = table_height(self.tests.rows().len());
         let files_height = if self.folder.is_some() { table_height(self.files.rows().len()) } else { 0 };
         let [tests, result, files] = if has_two_columns(area, canvas.ctx) {
@@ -103,6 +107,10 @@ impl Workbench {
         }
         let mut lines = ctx.facts(facts, area.width);
         let (hint, style) = match (self.local.remote().failure(), &self.folder) {
+            _ if self.missing.is_some() => {
+                let name = text::clean(self.missing.as_deref().unwrap_or_default());
+                (format!("This test needs {name}. Press e to create it."), theme.warn)
+            }
             _ if server_run.is_some() && self.server.sent.as_deref() != Some(self.files.rows()) => {
                 ("Your files have changed. Press r to test them on the server.".into(), theme.warn)
             }

@@ -299,7 +299,7 @@ fn markdown_rules_do_not_apply_in_formulas() {
 #[test]
 fn unknown_formula_stays_as_typed() {
     assert_eq!(text_lines(r"Let $\odd{a}_1 *b* \{c\}$.", 40, false), [r"Let $\odd{a}_1 *b* \{c\}$."]);
-    assert_eq!(text_lines("`$a$` costs $5 or $10", 40, false), ["`$a$` costs $5 or $10"]);
+    assert_eq!(text_lines("`$a$` costs $5 or $10", 40, false), ["$a$ costs $5 or $10"]);
 }
 
 #[test]

@@ -1,0 +1,168 @@
+//! Shows the staff's announcements during a quiz or an exam, such as the correction of a question.
+
+use std::cmp::Reverse;
+
+use crossterm::event::MouseEvent;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, REFRESH, Scope};
+use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::program::{Change, concerns};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::markdown;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::sheet::is_open;
+use super::view::{time_left, timer_changes_at};
+use crate::actions::QUIZ_ANNOUNCEMENTS_SCOPE;
+use crate::effects::{Effect, Message, Read};
+use crate::model::Model;
+use crate::program::Student;
+
+/// An exam also shows announcements from this long before the attempt, so that a latecomer sees corrections.
+const LEAD_MS: i64 = 60 * 60_000;
+/// How long to wait before a failed read is repeated.
+const RETRY_MS: u64 = 5_000;
+
+/// The latest announcements of a course, kept up to date.
+pub struct Announcements {
+    course: String,
+    latest: LiveQuery<Vec<v1::Announcement>>,
+    retry_timer: Option<RequestId>,
+}
+
+impl Announcements {
+    pub fn new(course: &str) -> Self {
+        Self { course: course.into(), latest: LiveQuery::default(), retry_timer: None }
+    }
+
+    pub fn load(&mut self, cx: &mut Cx<'_, Student>) {
+        self.latest.load(cx, Effect::Read(Read::LatestAnnouncements(self.course.clone())));
+    }
+
+    pub fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+        if concerns(change, None, &[v1::EventKind::Announcement]) {
+            self.load(cx);
+        }
+    }
+
+    pub fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        match message {
+            Message::LatestAnnouncements(result) => {
+                let may_retry = matches!(result, Err(Failure { transient: true, .. }));
+                self.retry_timer = may_retry.then(|| cx.request(Effect::Pause { ms: RETRY_MS }));
+                if self.latest.finish(request, result) && self.latest.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Paused if self.retry_timer == Some(request) => self.load(cx),
+            _ => {}
+        }
+    }
+
+    /// Opens the screen that shows the announcements in full.
+    pub fn open(&self, attempt: Option<&v1::QuizAttempt>, cx: &mut Cx<'_, Student>) {
+        let Some(attempt) = attempt.cloned() else { return };
+        let announcements =
+            Self { latest: LiveQuery::with_value(self.latest.value().cloned()), ..Self::new(&self.course) };
+        cx.push(AnnouncementsScreen { announcements, attempt, scroll: Scroll::default() });
+    }
+
+    /// Returns the announcements for an attempt, with the one that was posted or edited last at the top.
+    fn lines(&self, attempt: &v1::QuizAttempt, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let changed_at = |it: &v1::Announcement| it.edited_at_ms.unwrap_or(it.created_at_ms);
+        let since_ms = attempt.started_at_ms - if attempt.exam { LEAD_MS } else { 0 };
+        let all = self.latest.value().into_iter().flatten();
+        let mut recent: Vec<_> = all.filter(|it| changed_at(it) >= since_ms).collect();
+        recent.sort_by_key(|it| Reverse(changed_at(it)));
+        let mut lines = Vec::new();
+        for it in recent {
+            let heading = format!("Announcement, {}: {}", ctx.time_of_day(changed_at(it)), text::clean(&it.title));
+            lines.extend(text::wrapped(&heading, width, ctx.theme.title.patch(ctx.theme.warn)));
+            lines.extend(markdown::message(&it.body, width, ctx));
+        }
+        lines
+    }
+
+    /// Draws the announcements of a running attempt in at most a quarter of `area`, and returns the rest.
+    pub fn view(&self, attempt: Option<&v1::QuizAttempt>, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+        let Some(attempt) = attempt.filter(|attempt| is_open(attempt)) else { return area };
+        let ctx = canvas.ctx;
+        let mut lines = self.lines(attempt, area.width.saturating_sub(2), ctx);
+        let max_rows = usize::from(area.height / 4).max(1);
+        if lines.len() > max_rows {
+            lines.truncate(max_rows - 1);
+            lines.push(Line::styled("Press f4 to read all announcements.", ctx.theme.warn));
+        }
+        for line in lines.iter_mut().filter(|_| !ctx.plain) {
+            line.spans.insert(0, Span::styled("┃ ", ctx.theme.warn));
+        }
+        canvas.header(area, lines)
+    }
+}
+
+/// Shows an attempt's announcements in full, and its remaining time.
+struct AnnouncementsScreen {
+    announcements: Announcements,
+    attempt: v1::QuizAttempt,
+    scroll: Scroll,
+}
+
+impl AnnouncementsScreen {
+    fn ends_at_ms(&self) -> Option<i64> {
+        self.attempt.ends_at_ms.filter(|_| is_open(&self.attempt))
+    }
+}
+
+impl Screen<Student> for AnnouncementsScreen {
+    fn scope(&self) -> &'static Scope {
+        &QUIZ_ANNOUNCEMENTS_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "announcements".into()
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        self.announcements.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        if *action == REFRESH {
+            self.announcements.load(cx);
+            return true;
+        }
+        self.scroll.act(action)
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        self.scroll.mouse(event);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        self.announcements.received(request, message, cx);
+    }
+
+    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+        self.announcements.changed(change, cx);
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        self.ends_at_ms().map(|end| timer_changes_at(end, now_ms))
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let title = self.ends_at_ms().map_or_else(|| "Announcements".into(), |end| time_left(end, ctx.now_ms));
+        let inner = canvas.pane(area, &title, true);
+        let lines = self.announcements.lines(&self.attempt, inner.width, ctx);
+        if lines.is_empty() {
+            return canvas.line(inner, Line::styled("No new announcements.", ctx.theme.dim));
+        }
+        self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
+    }
+}

@@ -1,0 +1,48 @@
+//! Tests that the screens' numbers agree, and don't mislead.
+
+use lectern_proto::v1;
+use lectern_tui_kit::shared::account;
+use lectern_tui_kit::testkit::Harness;
+
+use super::NOW_MS;
+use super::flows::settle;
+use crate::model::Model;
+use crate::screens::course::Course;
+use crate::screens::home::Home;
+
+fn model(course: v1::HomeCourse, unread: Vec<v1::UnreadItem>) -> Model {
+    let courses = vec![v1::HomeCourse { slug: "cs101".into(), state: v1::CourseState::Available.into(), ..course }];
+    let home = Some(v1::GetHomeResponse { courses, unread, ..Default::default() });
+    Model { home, ..Model::new(account::State::signed_in("zoe")) }
+}
+
+#[test]
+fn unread_count_matches_panel() {
+    let thread =
+        |thread_number| v1::UnreadItem { course_slug: "cs101".into(), thread_number, count: 3, ..Default::default() };
+    for (threads, unread_messages, expected) in [(2, 6, " 2 unread"), (20, 66, " 20+ unread")] {
+        let course = v1::HomeCourse { unread_messages, ..Default::default() };
+        Harness::new(model(course, (1..=threads).map(thread).collect()), Home::default(), NOW_MS)
+            .assert_shows(expected);
+    }
+}
+
+#[test]
+fn panels_keep_their_numbers() {
+    let mut harness = Harness::new(model(v1::HomeCourse::default(), Vec::new()), Home::default(), NOW_MS);
+    harness.keys("3");
+    harness.assert_shows("Nothing is unread.");
+    harness.keys("4");
+    harness.assert_shows("┏ 4 Latest grades");
+}
+
+#[test]
+fn final_grade_appears_when_term_ends() {
+    let term = Some(v1::Term { ends_at_ms: Some(NOW_MS + 1), ..Default::default() });
+    let model = model(v1::HomeCourse { term, ..Default::default() }, Vec::new());
+    let mut harness = Harness::new(model, Course::on_tab("cs101", 4), NOW_MS);
+    settle(&mut harness);
+    harness.assert_hides("Final grade");
+    harness.advance_time(1);
+    harness.assert_shows("Final grade");
+}
