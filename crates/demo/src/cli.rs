@@ -47,6 +47,12 @@ struct DemoArgs {
     /// From `scripts/demo`: the other programs are now built too.
     #[arg(long, hide = true)]
     start_tutor: bool,
+    /// From the launcher itself: relay the traffic between the nodes.
+    #[arg(long, hide = true)]
+    relay: bool,
+    /// From the monitor: have the class submit until standard input ends.
+    #[arg(long, hide = true)]
+    submit: bool,
 }
 
 #[derive(Parser)]
@@ -76,6 +82,8 @@ enum ClusterCommand {
     Status,
     Kill { node: u64 },
     Restart { node: u64 },
+    Isolate { node: u64 },
+    Heal,
     Failover,
     Add,
     Remove { node: u64 },
@@ -125,6 +133,12 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     if args.failover {
         return demo::failover(&cluster);
     }
+    if args.relay {
+        return cluster.run_relay();
+    }
+    if args.submit {
+        return demo::submit(&cluster);
+    }
     if args.start_tutor {
         return Demo::new(&cluster)?.start_tutor().map(output::say);
     }
@@ -132,6 +146,9 @@ fn run_demo(installation: &Installation, args: &DemoArgs) -> Result {
     let lock = files::lock(&cluster.dir, "demo", &installation.name_of("demo"))?;
     if args.stop {
         return demo::stop_workers(&cluster).and(cluster.stop());
+    }
+    if args.open == "monitor" && !cluster.is_running() {
+        cluster.use_relay()?;
     }
     let demo = Demo::start(&cluster, args.tls, args.finish_build)?;
     drop(lock);
@@ -155,6 +172,8 @@ fn run_cluster(installation: &Installation, args: &ClusterArgs) -> Result {
         ClusterCommand::Status => cluster.monitor(&["status"])?.args(args.json.then_some("--json")).show(),
         ClusterCommand::Kill { node } => cluster.kill(node),
         ClusterCommand::Restart { node } => cluster.restart(node),
+        ClusterCommand::Isolate { node } => cluster.isolate(node),
+        ClusterCommand::Heal => cluster.heal(),
         ClusterCommand::Failover => cluster.failover(Duration::from_secs(args.down)).map(drop),
         ClusterCommand::Add => cluster.add(),
         ClusterCommand::Remove { node } => cluster.remove(node, args.delete_data),

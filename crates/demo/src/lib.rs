@@ -11,6 +11,7 @@ mod drill;
 mod error;
 mod files;
 mod installation;
+mod links;
 mod load;
 mod network;
 mod output;

@@ -24,7 +24,7 @@ impl Cluster {
         self.node(node).dir.join(FILE)
     }
 
-    fn config(&self, node: u64) -> Result<DocumentMut> {
+    pub(super) fn config(&self, node: u64) -> Result<DocumentMut> {
         let path = self.config_path(node);
         files::read(&path)?.parse::<DocumentMut>().at(path)
     }

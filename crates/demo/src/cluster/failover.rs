@@ -54,7 +54,7 @@ impl Cluster {
         Ok(wait::within(ELECTION_TIMEOUT, || self.leader())?.map(|status| status.leader_id))
     }
 
-    fn require_leader(&self) -> Result<u64> {
+    pub(super) fn require_leader(&self) -> Result<u64> {
         let none = || fail(format!("the cluster in {} has no leader; see {}", self.dir.display(), self.hint("status")));
         self.await_leader()?.map_or_else(none, Ok)
     }

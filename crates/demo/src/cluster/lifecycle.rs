@@ -31,6 +31,10 @@ impl Cluster {
         } else if tls && self.ca().is_none() {
             return fail(format!("the cluster in {dir} was created without --tls; choose another --dir"));
         }
+        // A cluster that ended with its machine may still list isolated nodes.
+        if !self.is_running() {
+            self.clear_isolated()?;
+        }
         let stopped: Vec<_> = self.members()?.into_iter().filter(|node| !self.node(*node).is_running()).collect();
         let mut left_out = Vec::new();
         self.start_nodes(&stopped, |node, remedy| {
@@ -98,7 +102,8 @@ impl Cluster {
     }
 
     pub fn stop_nodes(&self) -> Result {
-        self.nodes().into_iter().try_for_each(|node| self.stop_node(node))
+        self.nodes().into_iter().try_for_each(|node| self.stop_node(node))?;
+        self.stop_relay()
     }
 
     /// Starts a node unless it is running. Waits until it answers and the cluster has a leader.
@@ -109,6 +114,7 @@ impl Cluster {
     /// Starts nodes like [`Self::start_node`]. Calls `on_lost` with the remedy for each node that can never run again.
     pub fn start_nodes(&self, nodes: &[u64], mut on_lost: impl FnMut(u64, String) -> Result) -> Result {
         self.network()?.require_addresses(nodes)?;
+        self.start_relay()?;
         let mut running = nodes.iter().map(|node| self.spawn(*node)).collect::<Result<Vec<_>>>()?;
         wait::until(&format!("a leader; see {}/node*/log", self.dir.display()), || {
             let mut all_answer = true;
@@ -135,7 +141,7 @@ impl Cluster {
                 return fail(format!("node {node} can't start: its address {address} is in use by another program"));
             }
             self.make_paths_relative(node)?;
-            daemon.start(&mut self.server()?.run(&self.config_path(node)))?;
+            daemon.start(&mut self.server()?.run(&self.config_to_run(node)?))?;
         }
         Ok(Started { node, log_offset })
     }

@@ -97,7 +97,7 @@ impl Cluster {
     }
 
     /// Returns a `lectern-monitor` command with an operator's rights.
-    pub(super) fn operator(&self, arguments: &[&str]) -> Result<Command> {
+    pub fn operator(&self, arguments: &[&str]) -> Result<Command> {
         let mut monitor = self.monitor(arguments)?;
         if self.ca().is_some() {
             let certificate = self.dir.join("certs/operator-scripts.pem");

@@ -3,6 +3,7 @@
 //! ```text
 //! network  genesis.json  admin-code  certs/     the cluster
 //! node1/{server.toml, data/, log, pid}          each node
+//! relay/  node1/relayed.toml                    only while links can be cut
 //! last-number  removed/                         nodes that have left
 //! ```
 
@@ -10,6 +11,7 @@ mod config;
 mod failover;
 mod lifecycle;
 mod members;
+mod relay;
 mod status;
 
 use std::fs::{self, File};

@@ -12,7 +12,8 @@ mod workers;
 
 use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
-use std::time::Duration;
+use std::time::{Duration, Instant};
+use std::{io, thread};
 
 use serde_json::{Value, json};
 
@@ -22,10 +23,10 @@ use self::steps::together;
 pub use self::workers::stop_workers;
 use crate::cluster::Cluster;
 use crate::error::{At as _, Result, fail};
-use crate::files;
 use crate::load::{Load, STEADY_PACE};
-use crate::output::say;
+use crate::output::{print, say};
 use crate::program::Run as _;
+use crate::{files, wait};
 
 /// How many classmates submit during a failover or the tour.
 pub const SUBMITTING_STUDENTS: usize = 6;
@@ -128,7 +129,7 @@ Try:
   export LECTERN_ENDPOINTS='{endpoints}' PATH={bin}:$PATH
   lectern-student sign-in {STUDENT}
   lectern-student next
-  lectern-student check show {COURSE}/hw1
+  lectern-student test show {COURSE}/hw1
   lectern-student ask {COURSE} 'What is this course about?' --tutor
   lectern-monitor watch
 If you also use another server, keep its sign-in: give the demo a profile before you sign in.
@@ -137,11 +138,13 @@ If you also use another server, keep its sign-in: give the demo a profile before
 To chat with the tutor, press ctrl-g in the student program.
 To see the instructor's side: {instructor}
 To kill the leader while you watch (press C): {failover}
+To kill, isolate and add nodes yourself: {monitor}
 To stop the demo: {stop}",
             bin = shell_words::quote(&installation.bin.to_string_lossy()),
             first = self.endpoints[0],
             instructor = hint("--open instructor"),
             failover = hint("--failover"),
+            monitor = hint("--open monitor"),
             stop = hint("--stop"),
         ));
         Ok(())
@@ -160,7 +163,10 @@ To stop the demo: {stop}",
         let account = match role {
             "student" => self.student(),
             "instructor" => self.instructor(),
-            _ => Account::new(self, "monitor", "", "lectern-monitor"),
+            _ => {
+                return Err(self.cluster.operator(&[])?.arg("--demo").arg(&self.cluster.dir).exec())
+                    .at("lectern-monitor");
+            }
         };
         Err(account.command(&[])?.exec()).at(account.program)
     }
@@ -189,5 +195,22 @@ pub fn failover(cluster: &Cluster) -> Result {
     load.await_more(LEAD_IN)?;
     let outcome = load.finish()?;
     say(&outcome);
+    outcome.check()
+}
+
+/// Has the class submit until standard input ends, and then checks their work. Each line of output is the latest state.
+pub fn submit(cluster: &Cluster) -> Result {
+    /// A forgotten monitor must not fill the disk.
+    const LIMIT: Duration = Duration::from_mins(5);
+    let input = thread::spawn(|| io::copy(&mut io::stdin(), &mut io::sink()));
+    let load = Demo::new(cluster)?.start_load()?;
+    let started = Instant::now();
+    while !input.is_finished() && started.elapsed() < LIMIT {
+        print(format!("{SUBMITTING_STUDENTS} students are submitting: {} acknowledged.", load.acknowledged()));
+        wait::pause(Duration::from_millis(500))?;
+    }
+    print("Reading the submissions back …");
+    let outcome = load.finish()?;
+    print(&outcome);
     outcome.check()
 }

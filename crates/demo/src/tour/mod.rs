@@ -2,7 +2,6 @@
 //!
 //! Each chapter waits until the cluster shows what it describes, and prints figures that it read from the nodes.
 
-mod links;
 mod replication;
 mod teaching;
 
@@ -11,12 +10,12 @@ use std::io::{self, IsTerminal as _};
 use std::path::Path;
 use std::time::Duration;
 
-use self::links::Links;
 use crate::cluster::Cluster;
 use crate::demo::sample::Sample;
 use crate::demo::{self, Demo, SUBMITTING_STUDENTS};
 use crate::error::{At as _, Error, Result, fail};
 use crate::installation::Installation;
+use crate::links::Links;
 use crate::load::Load;
 use crate::output::{print, say};
 use crate::{files, wait};

@@ -40,11 +40,11 @@ impl Tour<'_> {
         )?;
         let old = self.leader()?.leader_id;
         event(format!("Cutting off the leader, node {old}."));
-        self.links.isolate(old);
+        self.links.isolate(vec![old]);
         self.await_successor(old, Instant::now())?;
         self.await_node(old, "step down", |node| node.role() != NodeRole::Leader)?;
         self.show_nodes()?;
-        self.links.heal();
+        self.links.isolate(Vec::new());
         event(format!("The links are back, and node {old} catches up to entry {}.", self.catch_up(old)?));
         Ok(())
     }
