@@ -97,6 +97,55 @@ fn demo_starts_restarts_and_stops_cleanly() {
     script("demo", &["--stop", "--dir", dir]).ok();
 }
 
+#[test]
+fn isolated_leader_is_replaced_and_returns() {
+    let dir = tempfile::tempdir().expect("a temporary folder");
+    let dir = dir.path().to_str().expect("UTF-8");
+    let cluster = |args: &[&str]| script("cluster", &[args, &["--dir", dir]].concat());
+    let status = || last_json_line(cluster(&["status", "--json"]));
+    let followers = |status: &Value| {
+        status["nodes"].as_array().expect("nodes").iter().filter(|it| it["role"] == "follower").count()
+    };
+    cluster(&["start", "--tls"]).ok();
+    let old = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64());
+    cluster(&["isolate", &old.to_string()]).ok();
+    wait::until("another leader, and the old one to campaign in vain", TIMEOUT, || {
+        let status = status();
+        let is_candidate = status["nodes"].as_array()?.iter().any(|node| node["role"] == "candidate");
+        (status["leader"].as_u64()? != old && is_candidate).then_some(())
+    });
+    cluster(&["heal"]).ok();
+    wait::until("the old leader to follow", TIMEOUT, || (followers(&status()) == 2).then_some(()));
+    cluster(&["stop"]).ok();
+    assert_eq!(processes_in(dir), 0);
+}
+
+#[test]
+#[ignore = "long drill"]
+fn demo_monitor_breaks_nodes_and_loses_nothing() {
+    let dir = tempfile::tempdir().expect("a temporary folder");
+    let path = dir.path().to_str().expect("UTF-8");
+    script("demo", &["--no-tui", "--open", "monitor", "--dir", path]).ok();
+    let launch = Launch::new(&lectern_tests::program::bin("lectern-demo"), dir.path());
+    let mut monitor = launch.arg("--open=monitor").arg("--dir").arg(path).size(120, 40).start();
+    monitor.wait_for_all(&["All 3 nodes are up", "students are submitting"]);
+    for (key, text) in [
+        ("K", "Node 1: unreachable"),
+        ("S", "All 3 nodes are up"),
+        ("I", "2 of 3 nodes are up"),
+        ("H", "All 3 nodes are up"),
+        ("A", "All 4 nodes are up"),
+        ("W", " 0 lost, 0 doubled"),
+    ] {
+        monitor.keys(key);
+        monitor.wait_for(text);
+    }
+    monitor.keys("q");
+    monitor.exit();
+    script("demo", &["--stop", "--dir", path]).ok();
+    wait::until("all processes to end", TIMEOUT, || (processes_in(path) == 0).then_some(()));
+}
+
 /// Counts the processes whose command line names `dir`.
 fn processes_in(dir: &str) -> usize {
     let processes = std::fs::read_dir("/proc").expect("this is Linux").flatten();

@@ -12,6 +12,8 @@ use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::text;
 
+use crate::doctor::{self, Finding};
+use crate::launcher::{DemoCommand, Launcher};
 use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::screens;
@@ -25,7 +27,14 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 #[derive(Debug)]
 pub struct Monitor;
 
-/// The network operations that the screens can request.
+/// What effects need.
+pub struct Env {
+    pub session: Session,
+    /// Only the demo has a launcher.
+    pub launcher: Option<Launcher>,
+}
+
+/// The operations that the screens can request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Polls one node's status twice a second until the program exits. Each node has its own task, so a dead node never
@@ -48,6 +57,14 @@ pub enum Effect {
         /// The target node's number.
         node: u64,
     },
+    /// Runs the checks of `doctor`.
+    Doctor,
+    /// Has the demo's launcher run a command.
+    Demo(DemoCommand),
+    /// Has the demo's class submit.
+    StartClass,
+    /// Stops the class, which then reads its submissions back.
+    StopClass,
 }
 
 /// The result of an effect.
@@ -59,6 +76,12 @@ pub enum Message {
     Preview(Result<String, Failure>),
     /// The result of running a command.
     Done(Result<String, Failure>),
+    /// The findings of `doctor`.
+    Findings(Result<Vec<Finding>, Failure>),
+    /// How much the demo's class has submitted so far.
+    ClassProgress(String),
+    /// What became of the class's submissions.
+    ClassStopped(Result<String, Failure>),
 }
 
 /// The result of one status request to a node.
@@ -76,7 +99,7 @@ impl Program for Monitor {
     type Model = Model;
     type Effect = Effect;
     type Message = Message;
-    type Env = Arc<Session>;
+    type Env = Arc<Env>;
 
     const NAME: &'static str = "lectern-monitor";
     const SCOPES: &'static [Scope] = screens::SCOPES;
@@ -84,18 +107,25 @@ impl Program for Monitor {
     // `lectern_tui_kit`.
     const REPORTS_CONNECTION: bool = false;
 
-    async fn perform(env: Arc<Session>, effect: Effect, reply: Reply<Self>) {
-        match effect {
-            Effect::Poll { address } => poll_node(&env, &address, &reply).await,
-            Effect::Preview { command, node } => {
-                let preview = command.preview(env.client(), node).await;
-                reply.send(Message::Preview(preview.map_err(Failure::from))).await;
+    async fn perform(env: Arc<Env>, effect: Effect, reply: Reply<Self>) {
+        let session = &env.session;
+        let message = match (effect, &env.launcher) {
+            (Effect::Poll { address }, _) => return poll_node(session, &address, &reply).await,
+            (Effect::Preview { command, node }, _) => {
+                Message::Preview(command.preview(session.client(), node).await.map_err(Failure::from))
             }
-            Effect::Execute { command, node } => {
-                let done = command.execute(env.client(), node).await;
-                reply.send(Message::Done(done.map_err(Failure::from))).await;
+            (Effect::Execute { command, node }, _) => {
+                Message::Done(command.execute(session.client(), node).await.map_err(Failure::from))
             }
-        }
+            (Effect::Doctor, _) => Message::Findings(doctor::findings(session).await.map_err(Failure::from)),
+            (Effect::Demo(command), Some(launcher)) => Message::Done(launcher.run(command).await),
+            (Effect::StartClass, Some(launcher)) => {
+                Message::ClassStopped(launcher.run_class(|line| reply.send_lossy(Message::ClassProgress(line))).await)
+            }
+            (Effect::StopClass, Some(launcher)) => return launcher.stop_class(),
+            (Effect::Demo(_) | Effect::StartClass | Effect::StopClass, None) => return,
+        };
+        reply.send(message).await;
     }
 
     fn is_change(effect: &Effect) -> bool {

@@ -13,6 +13,7 @@ mod cli;
 mod doctor;
 mod effects;
 mod events;
+mod launcher;
 mod local_node;
 mod members;
 mod model;
@@ -31,7 +32,8 @@ use std::sync::Arc;
 
 use lectern_tui_kit::launch::{InitialState, launch};
 
-use effects::Monitor;
+use effects::{Env, Monitor};
+use launcher::Launcher;
 use model::Model;
 use screens::Overview;
 
@@ -62,6 +64,8 @@ fn full_screen(cli: &cli::Cli) -> ExitCode {
         let operator_name = session.identity().operator.as_ref().map(|key| key.name().to_owned());
         let model = Model::new(session.client().addresses()).with_key_operator(operator_name);
         let model = model.with_certificate(cli.operator.certificate_files().is_some());
-        Ok(InitialState { env: Arc::new(session), model, first: Overview::default() })
+        let first = if cli.demo.is_some() { Overview::for_demo() } else { Overview::default() };
+        let env = Env { session, launcher: cli.demo.clone().map(Launcher::new) };
+        Ok(InitialState { env: Arc::new(env), model, first })
     })
 }

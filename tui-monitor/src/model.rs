@@ -5,11 +5,14 @@ use std::collections::BTreeMap;
 
 use lectern_cli::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, LeadershipChange, NodeStatus, SnapshotTransfer};
+use lectern_tui_kit::cluster::election_ms;
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::series::{Rate, Series};
 use lectern_tui_kit::widgets::timeline;
 
+use crate::doctor::Finding;
 use crate::effects::PollResult;
-use crate::events::{self, Log};
+use crate::events::{self, EventKind, Log};
 
 /// The state shared by all screens.
 #[derive(Debug, Default)]
@@ -63,6 +66,16 @@ impl Model {
     /// Records the result of polling a node. Returns any newly discovered node addresses.
     pub fn record_answer(&mut self, answer: PollResult, at_ms: i64) -> Vec<String> {
         self.live.record_answer(answer, at_ms)
+    }
+
+    /// Records the result of `doctor`.
+    pub fn record_findings(&mut self, findings: Result<Vec<Finding>, Failure>) {
+        self.live.findings = Some(findings);
+    }
+
+    /// Records what the demo's class is doing.
+    pub fn record_class(&mut self, state: String) {
+        self.live.class = state;
     }
 
     /// Returns the state to display: the frozen copy while paused, otherwise the current state.
@@ -136,6 +149,12 @@ pub struct Live {
     pub commits: Series,
     /// Round-trip times of the monitor's status requests by node number, in microseconds.
     pub round_trips: BTreeMap<u64, Series>,
+    /// Round-trip times to whichever node led at the time, in microseconds.
+    pub leader_round_trips: Series,
+    /// The latest result of `doctor`.
+    pub findings: Option<Result<Vec<Finding>, Failure>>,
+    /// What the demo's class is doing.
+    pub class: String,
     /// Role history by node number, as the constants of [`timeline`].
     pub roles: BTreeMap<u64, Series>,
 }
@@ -196,6 +215,9 @@ impl Live {
                 };
                 if let Some(node) = node {
                     self.round_trips.entry(node).or_default().record(at_ms, round_trip_us);
+                    if self.cluster.leader == Some(node) {
+                        self.leader_round_trips.record(at_ms, round_trip_us);
+                    }
                 }
             }
             Err(problem) => endpoint.problem = Some(problem),
@@ -206,7 +228,15 @@ impl Live {
         let new_addresses = self.discover_addresses();
         // Only log events once every address has been polled, so that a pending first poll doesn't look like an outage.
         if self.endpoints.values().all(Endpoint::was_polled) {
-            self.log.extend(events::between(&self.last_logged, &self.cluster, at_ms));
+            let mut events = events::between(&self.last_logged, &self.cluster, at_ms);
+            for event in &mut events {
+                if let (EventKind::BecameLeader { term, took_ms, .. }, Some(node)) = (&mut event.kind, event.node) {
+                    // The winner has timed the election, which is usually over between two polls.
+                    let answer = self.endpoint_of(node).and_then(|endpoint| endpoint.answer.as_ref());
+                    *took_ms = answer.and_then(|answer| election_ms(&answer.leadership_changes, *term));
+                }
+            }
+            self.log.extend(events);
             self.last_logged.clone_from(&self.cluster);
         }
         new_addresses
@@ -244,9 +274,12 @@ impl Live {
             None => self.commits.advance_to(at_ms),
         }
         self.round_trips.values_mut().for_each(|series| series.advance_to(at_ms));
+        self.leader_round_trips.advance_to(at_ms);
         self.roles.retain(|number, _| self.cluster.nodes.contains_key(number));
         for (number, member) in &self.cluster.nodes {
+            let was_polled = self.endpoints.get(&member.status.client_address).is_some_and(Endpoint::was_polled);
             let role = match self.cluster.leader {
+                _ if !member.reachable && !was_polled && self.endpoint_of(*number).is_none() => continue,
                 _ if !member.reachable => timeline::DOWN,
                 Some(leader) if leader == *number => timeline::LEADER,
                 _ => timeline::FOLLOWER,
@@ -430,6 +463,22 @@ mod tests {
         model.record_answer(answer(1, 1, 7, 10), 1_200);
         let messages: Vec<String> = model.shown().log.newest_first().map(events::Event::description).collect();
         assert_eq!(messages, ["Connected. Node 1 is the leader in term 7, with 2 of 3 nodes up"]);
+    }
+
+    #[test]
+    fn failover_keeps_pings_and_times_election() {
+        let mut model = healthy_model();
+        model.record_answer(answer(1, 1, 7, 1_204), 1_500);
+        model.record_answer(no_answer(1, "connection refused"), 5_000);
+        let mut winner = answer(2, 2, 8, 1_204);
+        let change = |(at_ms, term, leader_id)| LeadershipChange { at_ms, term, leader_id, ..Default::default() };
+        winner.result.as_mut().unwrap().leadership_changes =
+            [(0, 7, 1), (4_900, 8, 0), (4_968, 8, 2)].map(change).into();
+        model.record_answer(winner, 5_000);
+        model.record_answer(answer(3, 2, 8, 1_204), 5_000);
+        let newest = model.shown().log.newest_first().next().unwrap().description();
+        assert_eq!(newest, "Node 2: elected in term 8 in 68 ms, replacing node 1");
+        assert_eq!(model.shown().leader_round_trips.latest(9).next(), Some(Some(400)));
     }
 
     #[test]

@@ -32,7 +32,7 @@ struct Facts {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Level {
+pub enum Level {
     Ok,
     /// Needs attention, but nothing is failing yet.
     Warning,
@@ -41,7 +41,7 @@ enum Level {
 }
 
 impl Level {
-    fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             Self::Ok => "ok",
             Self::Warning => "warning",
@@ -50,17 +50,17 @@ impl Level {
     }
 }
 
-#[derive(Clone, Debug)]
-struct Finding {
-    check: &'static str,
-    level: Level,
-    message: String,
+#[derive(Clone, Debug, PartialEq)]
+pub struct Finding {
+    pub check: &'static str,
+    pub level: Level,
+    pub message: String,
     /// Advice on how to fix the issue. Empty if `level` is `Ok`.
-    remedy: String,
+    pub remedy: String,
 }
 
-/// Checks the cluster and prints the findings. Fails if any finding has `Level::Problem`; warnings alone don't fail.
-pub async fn run(session: &Session) -> Result<()> {
+/// Checks the cluster.
+pub async fn findings(session: &Session) -> Result<Vec<Finding>> {
     let cluster = Cluster::fetch(session.client()).await.map_err(|error| {
         let advice = "on a node, `systemctl status lectern` shows whether it runs, and `journalctl -u lectern` why not";
         if error.reason() == lectern_client::UNREACHABLE { error.with_advice(advice) } else { error }
@@ -81,7 +81,12 @@ pub async fn run(session: &Session) -> Result<()> {
         }
     }
 
-    let findings = checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() });
+    Ok(checks::all(&Facts { cluster, workers, unreachable_tutors, now_ms: text::now_ms() }))
+}
+
+/// Checks the cluster and prints the findings. Fails if any finding has `Level::Problem`; warnings alone don't fail.
+pub async fn run(session: &Session) -> Result<()> {
+    let findings = findings(session).await?;
     let count = |level| findings.iter().filter(|finding| finding.level == level).count();
     let (problems, warnings) = (count(Level::Problem), count(Level::Warning));
     let rows: Vec<Value> = findings.iter().map(Finding::json).collect();

@@ -45,6 +45,7 @@ pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
                 term: after.term,
                 before: earlier.filter(|old| *old != leader),
                 after_ms: None,
+                took_ms: None,
             };
             events.push(Event { at_ms, node: Some(leader), kind });
         }

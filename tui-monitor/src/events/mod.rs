@@ -45,6 +45,8 @@ pub enum EventKind {
         before: Option<u64>,
         /// How long the cluster had no leader, in milliseconds, if the monitor observed that period.
         after_ms: Option<i64>,
+        /// How long the winner took once it had noticed that there was no leader, in milliseconds.
+        took_ms: Option<i64>,
     },
     /// The node became a candidate in an election.
     BecameCandidate {
@@ -161,10 +163,12 @@ impl EventKind {
 
     fn describe_for_node(&self) -> String {
         match self {
-            Self::BecameLeader { term, before, after_ms } => {
+            Self::BecameLeader { term, before, after_ms, took_ms } => {
                 let gap = after_ms.map(|ms| format!(", after {} without a leader", format_duration(ms)));
                 let before = before.map(|before| format!(", replacing node {before}"));
-                format!("elected in term {term}{}", gap.or(before).unwrap_or_default())
+                // A long election was a wait for a majority, which `gap` describes.
+                let took = took_ms.filter(|ms| *ms < 1_000).map(|ms| format!(" in {ms} ms")).unwrap_or_default();
+                format!("elected in term {term}{took}{}", gap.or(before).unwrap_or_default())
             }
             Self::BecameCandidate { term } => format!("started an election in term {term}"),
             Self::Unreachable => "unreachable".into(),

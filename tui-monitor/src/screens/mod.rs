@@ -1,5 +1,7 @@
-//! The monitor's screens: an overview of all nodes, and a detail screen for one node.
+//! The monitor's screens: an overview of all nodes, a detail screen for one node, and the findings of `doctor`.
 
+mod demo;
+mod findings;
 mod node;
 mod orders;
 mod overview;
@@ -15,4 +17,4 @@ pub use overview::Overview;
 pub use words::non_member_warning;
 
 /// The key binding scopes of all screens.
-pub const SCOPES: &[Scope] = &[overview::SCOPE, node::SCOPE];
+pub const SCOPES: &[Scope] = &[overview::SCOPE, overview::DEMO_SCOPE, node::SCOPE, findings::SCOPE];

@@ -12,16 +12,19 @@ use crate::node_command::NodeCommand;
 use crate::orders::sentence;
 
 /// Transfers leadership to the selected node.
-pub const TRANSFER: Action = Action::new("transfer", &["L"], "make leader", "Make the selected node the leader.");
+pub const TRANSFER: Action =
+    Action::new("transfer", &["L"], "make leader", "Make the selected node the leader.").in_bar();
 /// Drains the selected node.
 pub const DRAIN: Action = Action::new(
     "drain",
     &["D"],
     "drain",
     "Drain the selected node: it stops leading and gives up its vote when another node can take it.",
-);
+)
+.in_bar();
 /// Restores the selected node after a drain.
-pub const RESTORE: Action = Action::new("restore", &["R"], "restore", "Restore the selected node after a drain.");
+pub const RESTORE: Action =
+    Action::new("restore", &["R"], "restore", "Restore the selected node after a drain.").in_bar();
 /// Removes the selected node from the cluster.
 pub const REMOVE: Action =
     Action::new("remove", &["X"], "remove", "Remove the selected node. Its number is never reused.");
@@ -118,7 +121,7 @@ pub fn show_result(heard: Message, cx: &mut Cx<'_, Monitor>) {
         Message::Done(Ok(message)) => cx.toast(Tone::Good, sentence(&text::clean(&message))),
         Message::Done(Err(failure)) => cx.toast(Tone::Bad, sentence(&text::clean(&failure.sentence()))),
         // No screen is waiting for these responses any more.
-        Message::Status(_) | Message::Preview(_) => {}
+        _ => {}
     }
 }
 

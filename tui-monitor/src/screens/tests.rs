@@ -14,7 +14,9 @@ use proptest::prelude::*;
 
 use super::{Overview, SCOPES};
 use crate::cli::Cli;
+use crate::doctor::{Finding, Level};
 use crate::effects::{Effect, Message, Monitor, PollResult};
+use crate::launcher::DemoCommand;
 use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::testing::{START_MS, address, answer, member, no_answer, with_members};
@@ -79,6 +81,7 @@ fn after_failover(mut monitor: MonitorHarness) -> MonitorHarness {
         view.self_.as_mut().expect("it spoke").snapshots = vec![transfer];
     }
     deliver(&mut monitor, [leader, behind]);
+    report_findings(&mut monitor);
     monitor.advance_time(12_000);
     monitor
 }
@@ -112,7 +115,7 @@ fn renders_failover_history() {
 fn guide_screenshot_is_up_to_date() {
     check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), "failover", |ctx| {
         let mut monitor = after_failover(opened(ctx));
-        monitor.size = (100, 26);
+        monitor.size = (120, 36);
         monitor
     });
 }
@@ -195,7 +198,7 @@ fn paused_screen_is_frozen_until_resumed() {
 fn polls_newly_discovered_nodes() {
     let mut monitor: MonitorHarness = Harness::new(Model::new(vec![address(1)]), Overview::default(), START_MS);
     deliver(&mut monitor, [answer(1, 1, 7, 1_204)]);
-    let followed: Vec<&Effect> = monitor.effects().collect();
+    let followed: Vec<&Effect> = monitor.effects().filter(|it| matches!(it, Effect::Poll { .. })).collect();
     assert_eq!(followed.len(), 3, "{followed:?}");
 }
 
@@ -341,12 +344,12 @@ fn accept_requests(monitor: &mut MonitorHarness) -> Vec<Effect> {
     monitor.settle(|effect| {
         seen.push(effect.clone());
         match effect {
-            Effect::Poll { .. } => None,
             Effect::Preview { command, node } => Some(vec![Message::Preview(Ok(preview_text(*command, *node)))]),
             Effect::Execute { node, .. } => Some(vec![Message::Done(Ok(format!("node {node} leaves at once")))]),
+            _ => None,
         }
     });
-    seen.retain(|effect| !matches!(effect, Effect::Poll { .. }));
+    seen.retain(|effect| !matches!(effect, Effect::Poll { .. } | Effect::Doctor));
     seen
 }
 
@@ -392,7 +395,7 @@ fn refused_preview_shows_error_without_dialog() {
     let mut monitor = as_operator();
     monitor.keys("D");
     monitor.settle(|effect| match effect {
-        Effect::Poll { .. } => None,
+        Effect::Poll { .. } | Effect::Doctor => None,
         _ => Some(vec![Message::Preview(Err(Failure::local("node 3 cannot be drained now: no spare is ready")))]),
     });
     monitor.assert_shows("Node 3 cannot be drained now: no spare is ready.");
@@ -422,6 +425,77 @@ fn commands_are_disabled_in_log_pane() {
     assert_eq!(accept_requests(&mut monitor), []);
     monitor.keys("tab X");
     assert_eq!(accept_requests(&mut monitor), [Effect::Preview { command: NodeCommand::Remove, node: 3 }]);
+}
+
+/// Answers the pending run of `doctor`.
+fn report_findings(monitor: &mut MonitorHarness) {
+    let finding = |check, level, message: &str, remedy: &str| Finding {
+        check,
+        level,
+        message: message.into(),
+        remedy: remedy.into(),
+    };
+    let findings = vec![
+        finding("versions", Level::Ok, "all nodes run 0.1.0", ""),
+        finding("disks", Level::Warning, "node 3 has 1.2 GiB free", "free some space"),
+        finding("nodes", Level::Problem, "node 1 does not answer", "start it"),
+    ];
+    let run = monitor.take(|effect| *effect == Effect::Doctor).expect("the checks are running");
+    monitor.finish(&run, vec![Message::Findings(Ok(findings))]);
+}
+
+#[test]
+fn doctor_lists_worst_first_with_remedies() {
+    let mut monitor = after_failover(dark());
+    monitor.assert_shows("doctor: 1 problem, 1 warning");
+    monitor.keys("d");
+    let screen = monitor.screen();
+    let places = ["Remedy: start it", "Remedy: free some space", "versions"].map(|text| screen.find(text).unwrap());
+    assert!(places.is_sorted(), "{screen}");
+}
+
+#[test]
+fn doctor_runs_sooner_after_an_event() {
+    let mut monitor = as_operator();
+    report_findings(&mut monitor);
+    for (wait_ms, poll, runs) in
+        [(30_000, answer(1, 1, 7, 1_204), 1), (5_000, answer(1, 1, 7, 1_204), 0), (0, no_answer(3, "refused"), 1)]
+    {
+        monitor.advance_time(wait_ms);
+        deliver(&mut monitor, [poll.clone(), poll]);
+        assert_eq!(monitor.effects().filter(|effect| **effect == Effect::Doctor).count(), runs);
+        (0..runs).for_each(|_| report_findings(&mut monitor));
+    }
+}
+
+#[test]
+fn only_the_demo_can_break_nodes() {
+    let mut real = as_operator();
+    real.keys("K I H S A W");
+    assert_eq!(accept_requests(&mut real), []);
+    let mut demo: MonitorHarness = Harness::new(Model::new(vec![address(1)]), Overview::for_demo(), START_MS);
+    deliver(&mut demo, (1..=3).map(|node| answer(node, 1, 7, 1_204)));
+    demo.keys("right K S left I H A tab K W");
+    let commands =
+        [DemoCommand::Kill(2), DemoCommand::Restart(2), DemoCommand::Isolate(1), DemoCommand::Heal, DemoCommand::Add];
+    let expected = [&[Effect::StartClass][..], &commands.map(Effect::Demo), &[Effect::StopClass]].concat();
+    assert_eq!(accept_requests(&mut demo), expected);
+}
+
+#[test]
+fn click_selects_card_then_opens_it() {
+    let mut monitor = as_operator();
+    monitor.screen();
+    monitor.click(40, 4);
+    monitor.assert_shows("┏ node 2");
+    monitor.click(40, 4);
+    monitor.assert_shows("cluster / node 2");
+}
+
+#[test]
+fn card_tells_isolated_node_from_dead_one() {
+    with_cluster(dark(), &[1, 2, 3, 4], &degraded()).assert_shows("cut off");
+    with_cluster(dark(), &[1, 2, 4], &degraded()).assert_hides("cut off");
 }
 
 #[test]

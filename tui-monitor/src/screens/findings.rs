@@ -1,0 +1,146 @@
+//! Shows the findings of `doctor`: in brief on the overview, and with their remedies on a screen of their own.
+
+use crossterm::event::MouseEvent;
+use lectern_tui_kit::action::{Action, CLUSTER, REFRESH, Scope};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+use crate::actions::SCROLL;
+use crate::doctor::Level;
+use crate::effects::{Effect, Message, Monitor};
+use crate::model::{Live, Model};
+
+/// The actions available on the screen of findings.
+pub const SCOPE: Scope = Scope { name: "doctor", title: "Doctor's findings", groups: &[&SCROLL] };
+
+const WORST_FIRST: [Level; 3] = [Level::Problem, Level::Warning, Level::Ok];
+const LEVEL_WIDTH: usize = 8;
+/// How often the checks run while nothing happens, and how soon after the last run if something does.
+const INTERVAL_MS: i64 = 30_000;
+const MIN_INTERVAL_MS: i64 = 2_000;
+/// The nodes take a while to judge a failure or a return, so checks stay frequent for this long after an event.
+const SETTLE_MS: i64 = 15_000;
+
+/// Decides when the checks run. Only one run is under way at a time.
+#[derive(Default)]
+pub struct Schedule {
+    is_running: bool,
+    started_ms: i64,
+}
+
+impl Schedule {
+    pub fn run_if_due(&mut self, cx: &mut Cx<'_, Monitor>) {
+        let newest = cx.model.live().log.newest_first().next();
+        let is_eventful = newest.is_some_and(|event| event.at_ms + SETTLE_MS >= self.started_ms);
+        let interval = if is_eventful { MIN_INTERVAL_MS } else { INTERVAL_MS };
+        if !self.is_running && cx.now_ms >= self.started_ms + interval {
+            *self = Self { is_running: true, started_ms: cx.now_ms };
+            cx.request(Effect::Doctor);
+        }
+    }
+
+    pub fn finish(&mut self) {
+        self.is_running = false;
+    }
+}
+
+fn style(level: Level, ctx: &RenderContext) -> Style {
+    match level {
+        Level::Ok => ctx.theme.good,
+        Level::Warning => ctx.theme.warn,
+        Level::Problem => ctx.theme.bad,
+    }
+}
+
+/// Counts the findings that need attention, as in `1 problem, 2 warnings`.
+pub fn summary(live: &Live, ctx: &RenderContext) -> Span<'static> {
+    let findings = match &live.findings {
+        None => return Span::styled("checking", ctx.theme.dim),
+        Some(Err(_)) => return Span::styled("no answer", ctx.theme.bad),
+        Some(Ok(findings)) => findings,
+    };
+    let count = |level| findings.iter().filter(|finding| finding.level == level).count() as u64;
+    let levels: Vec<_> = [Level::Problem, Level::Warning].into_iter().filter(|level| count(*level) > 0).collect();
+    let Some(worst) = levels.first() else { return Span::styled("all ok", ctx.theme.good) };
+    let counts: Vec<_> = levels.iter().map(|level| text::count(count(*level), level.name())).collect();
+    Span::styled(counts.join(", "), style(*worst, ctx))
+}
+
+/// Lists the findings, the worst first.
+pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let findings = match &live.findings {
+        None => return vec![Line::styled("Checking …", ctx.theme.dim)],
+        Some(Err(failure)) => return text::wrapped(&text::clean(&failure.sentence()), width, ctx.theme.bad).collect(),
+        Some(Ok(findings)) => findings,
+    };
+    let mut lines = Vec::new();
+    for finding in WORST_FIRST.iter().flat_map(|level| findings.iter().filter(|finding| finding.level == *level)) {
+        let mut parts = vec![(format!("{}: {}", finding.check, finding.message), ctx.theme.text)];
+        if with_remedies && !finding.remedy.is_empty() {
+            parts.push((format!("Remedy: {}", finding.remedy), ctx.theme.info));
+        }
+        let mut label = finding.level.name();
+        for (part, part_style) in parts {
+            for row in text::wrap(&text::clean(&part), usize::from(width).saturating_sub(LEVEL_WIDTH)) {
+                let label =
+                    Span::styled(text::pad(std::mem::take(&mut label), LEVEL_WIDTH, ""), style(finding.level, ctx));
+                lines.push(Line::from(vec![label, Span::styled(row, part_style)]));
+            }
+        }
+    }
+    lines
+}
+
+/// The screen with all findings and their remedies.
+#[derive(Default)]
+pub struct FindingsScreen {
+    scroll: Scroll,
+}
+
+impl Screen<Monitor> for FindingsScreen {
+    fn scope(&self) -> &'static Scope {
+        &SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "doctor".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        (*action == CLUSTER).then(|| "Press esc to see the cluster.".into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Monitor>) {
+        cx.request(Effect::Doctor);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
+        if *action == REFRESH {
+            cx.request(Effect::Doctor);
+            return true;
+        }
+        self.scroll.act(action)
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Monitor>) {
+        self.scroll.mouse(event);
+    }
+
+    fn received(&mut self, _request: RequestId, message: Message, cx: &mut Cx<'_, Monitor>) {
+        if let Message::Findings(findings) = message {
+            cx.model.record_findings(findings);
+        }
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &summary(model.shown(), canvas.ctx).content, true);
+        let lines = lines(model.shown(), true, inner.width, canvas.ctx);
+        self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
+    }
+}

@@ -1,0 +1,165 @@
+//! Draws a card for each node: its role, how much of the log it has, and its machine.
+
+use lectern_proto::v1::NodeStatus;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::graph::view_border_label;
+use lectern_tui_kit::widgets::timeline::down_for;
+use ratatui::layout::Rect;
+use ratatui::style::{Modifier, Style};
+use ratatui::text::{Line, Span};
+
+use crate::model::{Live, Row};
+use crate::screens::words;
+
+const MIN_WIDTH: u16 = 20;
+/// The heights of a card without and with the lines about its machine.
+const SHORT: u16 = 6;
+const TALL: u16 = 10;
+/// The bar of the log is empty if a node lacks this many entries. A bar of the whole log would always look full.
+const WINDOW: u64 = 1_000;
+/// Nodes answer at slightly different moments, so a smaller difference says nothing.
+const IN_STEP: u64 = 10;
+
+/// Returns the areas of `count` cards at the top of `room`, or none if they don't fit.
+pub fn arrange(count: usize, room: Rect) -> Vec<Rect> {
+    let count = u16::try_from(count).unwrap_or(u16::MAX);
+    let rows = count.div_ceil((room.width / MIN_WIDTH).max(1));
+    if count == 0 || rows > room.height / SHORT {
+        return Vec::new();
+    }
+    let columns = count.div_ceil(rows);
+    let height = if rows <= room.height / 2 / TALL { TALL } else { SHORT };
+    let edge = |column: u16| room.x + room.width / columns * column + column.min(room.width % columns);
+    let area = |at: u16| {
+        let x = edge(at % columns);
+        Rect::new(x, room.y + at / columns * height, edge(at % columns + 1) - x, height)
+    };
+    (0..count).map(area).collect()
+}
+
+pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut Canvas<'_>) {
+    let ctx = canvas.ctx;
+    let inner = canvas.pane(area, &text::clean(&row.name()), is_selected);
+    if let Some(term) = row.term.map(|term| format!("term {term}")) {
+        let title_width = u16::try_from(row.name().len() + 2).unwrap_or(u16::MAX).min(inner.width);
+        let border = Rect { x: inner.x + title_width, y: area.y, width: inner.width - title_width, height: 1 };
+        view_border_label(Line::styled(term, ctx.theme.dim), border, canvas);
+    }
+    let margin = u16::from(area.width >= MIN_WIDTH + 4);
+    let inner = Rect { x: inner.x + margin, width: inner.width - 2 * margin, ..inner };
+    let card = Card { row, live, width: inner.width.into(), ctx };
+    let ping = Span::styled(row.round_trip_us.map(words::latency).unwrap_or_default(), ctx.theme.dim);
+    let mut lines = vec![card.spread(card.role(), ping)];
+    lines.extend(row.status.iter().flat_map(|status| [card.log(status), card.replication(status)]));
+    lines.push(Line::styled(text::clean(&row.address), ctx.theme.dim));
+    match (&row.status, &row.problem) {
+        (_, Some(problem)) => lines.extend(text::wrapped(&text::clean(problem), inner.width, ctx.theme.dim)),
+        (Some(status), None) => lines.extend(card.machine(status)),
+        (None, None) => {}
+    }
+    canvas.lines(inner, lines);
+}
+
+struct Card<'a> {
+    row: &'a Row,
+    live: &'a Live,
+    width: usize,
+    ctx: &'a RenderContext,
+}
+
+impl Card<'_> {
+    fn role(&self) -> Span<'static> {
+        let role = words::role(self.row, self.ctx);
+        let badge =
+            |label: &str, style: Style| Span::styled(format!(" {label} "), style.add_modifier(Modifier::REVERSED));
+        match self.row.answered_at_ms {
+            Some(at_ms) if !self.row.reachable => badge(&down_for(self.ctx.now_ms - at_ms), self.ctx.theme.bad),
+            _ if self.row.is_leader => badge(&role.content, self.ctx.theme.good),
+            _ => role,
+        }
+    }
+
+    /// Returns true if the node answers the monitor, but not the leader.
+    fn is_cut_off(&self) -> bool {
+        self.row.reachable && self.row.member.as_ref().is_some_and(|member| member.silent_ms.is_some())
+    }
+
+    /// Returns how many entries the node lacks. A second's writes don't count while it replicates.
+    fn lag(&self) -> u64 {
+        let behind = self.row.behind.unwrap_or(0);
+        let in_flight = self.live.writes.per_second().last().unwrap_or(0).max(IN_STEP);
+        if self.row.reachable && !self.is_cut_off() && behind <= in_flight { 0 } else { behind }
+    }
+
+    fn style(&self) -> Style {
+        match self.lag() {
+            _ if !self.row.reachable || self.is_cut_off() => self.ctx.theme.bad,
+            0 => self.ctx.theme.good,
+            _ => self.ctx.theme.warn,
+        }
+    }
+
+    fn log(&self, status: &NodeStatus) -> Line<'static> {
+        let window = self.live.cluster.commit_index().clamp(1, WINDOW);
+        self.meter("log", window.saturating_sub(self.lag()), window, &status.applied_index.to_string(), self.style())
+    }
+
+    fn replication(&self, status: &NodeStatus) -> Line<'static> {
+        if let Some((_, it)) = self.live.transfers().find(|(_, transfer)| transfer.node_id == status.node_id) {
+            let percent = u128::from(it.bytes_done) * 100 / u128::from(it.bytes_total.max(1));
+            return self.meter("snapshot", it.bytes_done, it.bytes_total, &format!("{percent} %"), self.ctx.theme.info);
+        }
+        match self.lag() {
+            _ if self.row.is_leader => Line::raw(format!("committed {}", status.commit_index)),
+            lag if self.is_cut_off() => {
+                self.spread(Span::styled("cut off", self.style()), Span::styled(format!("{lag} behind"), self.style()))
+            }
+            0 if !self.row.reachable => Line::default(),
+            0 if self.live.cluster.leader.is_none() => Line::styled("no leader", self.ctx.theme.warn),
+            0 => Line::raw("up to date"),
+            lag => Line::styled(format!("{lag} behind"), self.style()),
+        }
+    }
+
+    fn machine(&self, status: &NodeStatus) -> [Line<'static>; 4] {
+        let theme = self.ctx.theme;
+        let fact = |label, value: Option<String>, style| {
+            let value = value.unwrap_or_else(|| self.ctx.glyphs.dash.into());
+            self.spread(Span::styled(label, theme.dim), Span::styled(value, style))
+        };
+        let used = status.disk_total_bytes.saturating_sub(status.disk_free_bytes);
+        let free = format!("{} free", text::size(status.disk_free_bytes));
+        let offset = status.clock_offset_seconds;
+        [
+            self.meter("disk", used, status.disk_total_bytes, &free, theme.key),
+            fact("memory", Some(text::size(status.resident_bytes)), theme.text),
+            fact("log sync", status.log_sync_p50_us.map(words::latency), theme.text),
+            fact(
+                "clock",
+                offset.map(words::clock),
+                if offset.is_some_and(words::clock_is_off) { theme.bad } else { theme.text },
+            ),
+        ]
+    }
+
+    /// Puts `right` at the end of the line, if it fits.
+    fn spread(&self, left: Span<'static>, right: Span<'static>) -> Line<'static> {
+        match self.width.saturating_sub(left.width() + right.width()) {
+            0 => left.into(),
+            gap => Line::from(vec![left, Span::raw(" ".repeat(gap)), right]),
+        }
+    }
+
+    /// Returns a label and a value, with a bar between them if there is room.
+    fn meter(&self, label: &'static str, part: u64, whole: u64, value: &str, style: Style) -> Line<'static> {
+        let label = Span::styled(label, self.ctx.theme.dim);
+        let cells = u8::try_from(self.width.saturating_sub(label.width() + value.len() + 2)).unwrap_or(u8::MAX);
+        if cells < 3 {
+            return self.spread(label, Span::raw(value.to_owned()));
+        }
+        let signed = |number| i64::try_from(number).unwrap_or(i64::MAX);
+        let [full, empty] = self.ctx.meter(signed(part), signed(whole), cells, style);
+        Line::from(vec![label, Span::raw(" "), full, empty, Span::raw(format!(" {value}"))])
+    }
+}

@@ -1,0 +1,168 @@
+//! Lays out and draws the overview. The graphs and the log share all rows that the nodes leave.
+
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part as _;
+use lectern_tui_kit::widgets::graph::{Graph, Unit, view_border_label};
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+
+use super::{Overview, Pane, cards};
+use crate::model::{Live, Row};
+use crate::screens::{findings, timeline, words};
+
+/// The least height of the log: its frame, its heading and two events.
+const MIN_LOG_HEIGHT: u16 = 5;
+const MIN_GRAPH_HEIGHT: u16 = 4;
+const MIN_GRAPH_WIDTH: u16 = 38;
+/// A screen of this height lists the pending changes of all members.
+const TALL: u16 = 30;
+/// The width that the log keeps beside the findings, and the least width of the findings.
+const LOG_WIDTH: u16 = 80;
+const MIN_DOCTOR_WIDTH: u16 = 40;
+/// The least scales of the graphs, so that a single write doesn't look like a spike.
+const MIN_SCALE_WRITES: u64 = 20;
+const MIN_SCALE_COMMIT_US: u64 = 10_000;
+
+/// Cuts up to `height` rows off the top of `rest`.
+fn take(rest: &mut Rect, height: impl TryInto<u16>) -> Rect {
+    let top = Rect { height: height.try_into().unwrap_or(u16::MAX).min(rest.height), ..*rest };
+    *rest = Rect { y: top.bottom(), height: rest.height - top.height, ..*rest };
+    top
+}
+
+impl Overview {
+    /// Draws the screen. Rows go to the nodes first, then to the log, the graphs and the roles.
+    pub(super) fn draw(&self, live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let mut rest = area;
+        let mut header = header_lines(live, area, ctx);
+        header.extend(self.demo.iter().flat_map(|demo| demo.lines(live, area.width, ctx)));
+        header.truncate(usize::from(area.height.saturating_sub(3)));
+        canvas.lines(take(&mut rest, header.len()), header);
+        self.card_areas.take();
+        self.log_area.take();
+        self.doctor_area.take();
+
+        let count = self.nodes.rows().len();
+        let is_filtered = self.nodes.text_focus() || self.nodes.shown_count() < count;
+        let table_height = count + 1 + usize::from(is_filtered);
+        if usize::from(rest.height) < table_height + usize::from(MIN_LOG_HEIGHT) {
+            if self.pane == Pane::Nodes {
+                return self.nodes.view(rest, canvas, true);
+            }
+            self.log_area.set(rest);
+            return self.log.view(rest, canvas, true);
+        }
+        let room = Rect { height: rest.height - MIN_LOG_HEIGHT, ..rest };
+        let areas = if ctx.plain || is_filtered { Vec::new() } else { cards::arrange(count, room) };
+        if let Some(last) = areas.last() {
+            take(&mut rest, last.bottom() - room.y);
+            for (at, (row, area)) in self.nodes.shown().zip(&areas).enumerate() {
+                cards::view(row, live, self.pane == Pane::Nodes && at == self.nodes.position(), *area, canvas);
+            }
+            self.card_areas.replace(self.nodes.shown().map(Row::key).zip(areas).collect());
+        } else {
+            self.nodes.view(take(&mut rest, table_height), canvas, self.pane == Pane::Nodes);
+        }
+
+        let roles_height = timeline::height(live, ctx);
+        if rest.height >= roles_height.saturating_add(MIN_GRAPH_HEIGHT + MIN_LOG_HEIGHT) {
+            timeline::view(live, take(&mut rest, roles_height), canvas);
+        }
+        // Plain mode describes a graph in two lines of text.
+        let graph_height = if ctx.plain { 3 } else { (rest.height * 4 / 9).max(MIN_GRAPH_HEIGHT) };
+        if rest.height >= graph_height + MIN_LOG_HEIGHT {
+            view_graphs(live, take(&mut rest, graph_height), canvas);
+        }
+        self.view_log_and_findings(live, rest, canvas);
+    }
+
+    fn view_log_and_findings(&self, live: &Live, mut area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let summary = findings::summary(live, ctx);
+        let labelled = Line::from(vec![Span::raw("doctor: "), summary.clone()]);
+        let is_focused = self.pane == Pane::Log;
+        let inner = if ctx.plain {
+            canvas.line(take(&mut area, 1), labelled);
+            area
+        } else if area.width < LOG_WIDTH + MIN_DOCTOR_WIDTH {
+            let inner = canvas.pane(area, "events", is_focused);
+            view_border_label(labelled, Rect { y: area.y, ..inner }, canvas);
+            inner
+        } else {
+            let log = Rect { width: LOG_WIDTH.max(area.width / 2), ..area };
+            let doctor = Rect { x: log.right(), width: area.width - log.width, ..area };
+            self.doctor_area.set(doctor);
+            let inner = canvas.pane(doctor, "doctor", false);
+            view_border_label(summary.into(), Rect { y: area.y, ..inner }, canvas);
+            let lines = findings::lines(live, false, inner.width, ctx);
+            canvas.scroll_markers(inner, false, lines.len() > inner.height.into());
+            canvas.lines(inner, lines);
+            canvas.pane(log, "events", is_focused)
+        };
+        self.log_area.set(inner);
+        self.log.view(inner, canvas, is_focused);
+    }
+}
+
+/// Returns the lines above the nodes: the headline, pending membership changes, notices and snapshot transfers.
+fn header_lines(live: &Live, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+    /// The maximum number of notices of each kind in the header. The event log lists all notices.
+    const MAX_NOTICES: usize = 3;
+    let max_changes = if area.height >= TALL { live.cluster.nodes.len() } else { MAX_NOTICES };
+    let (sentence, style) = words::headline(live, ctx);
+    let lines = text::wrapped(&sentence, area.width, style);
+    let joint = live.cluster.membership.as_ref().is_some_and(|membership| membership.joint);
+    let joint = joint.then(|| Line::styled(words::JOINT_CONSENSUS_NOTICE, ctx.theme.info));
+    let next = live
+        .pending_changes()
+        .into_iter()
+        .take(max_changes)
+        .map(|(number, degraded, next)| words::next_change(number, degraded, next, ctx));
+    let notices = live.notices().take(MAX_NOTICES).flat_map(|(number, notice)| {
+        let message = format!("node {number}: {}", text::clean(notice));
+        warning_lines(&message, area, ctx)
+    });
+    let outside = live.cluster.outside.iter().take(MAX_NOTICES);
+    let outside =
+        outside.flat_map(|(number, address)| warning_lines(&words::non_member_warning(*number, address), area, ctx));
+    let transfers = live.transfers().take(MAX_NOTICES).map(|(number, transfer)| {
+        Line::styled(format!("  node {number} {}", words::snapshot(transfer)), ctx.theme.info)
+    });
+    lines.chain(joint).chain(next).chain(notices).chain(outside).chain(transfers).collect()
+}
+
+/// Formats a warning, wrapped over as many lines as needed so that nothing is cut off.
+fn warning_lines(message: &str, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+    /// The width of the warning mark and the space after it. Continuation lines are indented by this width.
+    const MARGIN: u16 = 2;
+    let lines = text::wrap(message, area.width.saturating_sub(MARGIN).into()).into_iter().enumerate();
+    let marked = |(at, line): (usize, String)| {
+        let mark = if at == 0 { ctx.glyphs.failed } else { " " };
+        Line::styled(format!("{mark} {line}"), ctx.theme.warn)
+    };
+    lines.map(marked).collect()
+}
+
+/// Draws as many graphs as fit side by side.
+fn view_graphs(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
+    let latency = |title, series, min_scale| Graph { title, series, unit: Unit::Microseconds, min_scale };
+    let mut graphs = vec![Graph {
+        title: "writes",
+        series: live.writes.per_second(),
+        unit: Unit::PerSecond,
+        min_scale: MIN_SCALE_WRITES,
+    }];
+    if live.commits.has_samples() {
+        graphs.push(latency("commit, median", &live.commits, MIN_SCALE_COMMIT_US));
+    }
+    graphs.push(latency("leader ping", &live.leader_round_trips, words::MIN_SCALE_ROUND_TRIP_US));
+    graphs.truncate(usize::from(area.width / MIN_GRAPH_WIDTH).max(1));
+    // Text without a frame needs a margin.
+    let spacing = if canvas.ctx.plain { 2 } else { 0 };
+    let areas = Layout::horizontal(vec![Constraint::Fill(1); graphs.len()]).spacing(spacing).split(area);
+    for (graph, area) in graphs.iter().zip(areas.iter()) {
+        graph.view(*area, canvas);
+    }
+}
