@@ -121,6 +121,26 @@ fn folder_edits_are_merged_with_server_edits() {
 }
 
 #[test]
+fn total_follows_declared_points_unless_stated() {
+    let example = Example::new();
+    let total = |slug: &str| example.run(&format!("checker show {slug}"))["checker"]["total"].clone();
+    example.write("assignments/a/task.md", "+++\ntitle = 'A'\npoints = 100\n+++\n");
+    example.write("assignments/b/task.md", "+++\ntitle = 'B'\npoints = 100\n[checker]\ntotal = 100\n+++\n");
+    for points in ["3", "4"] {
+        let tests = json!({"tests": [{"name": "a", "run": "true", "points": points}]}).to_string();
+        example.write("assignments/a/tests/autograding.json", &tests);
+        example.write("assignments/b/tests/autograding.json", &tests);
+        example.course("apply", &["--yes"]).ok();
+        assert_eq!([total("demo/a"), total("demo/b")], [points, "100"]);
+        example.assert_in_step();
+    }
+    example.course("pull", &[]).ok();
+    assert!(!example.read("assignments/a/task.md").contains("total"));
+    example.run("course copy demo next --shift 26w");
+    assert_eq!([total("next/a"), total("next/b")], ["4", "100"]);
+}
+
+#[test]
 fn plan_shows_whose_grades_change() {
     let example = Example::new();
     for line in ["course publish demo", "roster add demo ada", "grade set demo/hw1 ada 10", "grade post demo/hw1"] {
@@ -145,10 +165,9 @@ fn plan_shows_whose_grades_change() {
     assert_eq!([&change["student"]["username"], &change["before"], &change["after"]], ["ada", "C", "F"], "{impact}");
 
     // The server refuses to delete `hw1`, and this is detected before anything is changed, so `exam` isn't created
-    // either. `--overwrite` is needed because `hw1` differs on the server: its tests there still have a total of 10
-    // points, which the folder doesn't state.
+    // either.
     fs::remove_dir_all(example.dir.join("assignments/hw1")).expect("it exists");
-    example.course("apply", &["--yes", "--delete", "--overwrite", "hw1"]).refused(REFUSED, "WRONG_STATE");
+    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "WRONG_STATE");
     example.class.admin.run_line("assignment show demo/exam").refused(REFUSED, "NOT_FOUND");
 }
 
@@ -210,4 +229,67 @@ fn windows_checkout_changes_nothing() {
     example.class.admin.run(&["course", "pull", pulled.to_str().expect("UTF-8"), "--course", "demo"]).ok();
     assert!(fs::read_to_string(pulled.join("materials/crlf.md")).expect("it exists").ends_with("New\n"));
     assert!(pulled.join(".gitattributes").exists());
+}
+
+#[test]
+fn renames_are_followed_or_refused() {
+    let example = Example::new();
+    for week in ["one", "two"] {
+        example.write(&format!("materials/{week}/notes.md"), &format!("# Week {week}\n![](tree.png)\n"));
+        example.write(&format!("materials/{week}/tree.png"), week);
+    }
+    example.course("apply", &["--yes"]).ok();
+    example.run("material update demo/two-notes --release never");
+    let rename = |old: &str, new: &str| fs::rename(example.dir.join(old), example.dir.join(new)).unwrap();
+    rename("materials/two", "materials/second");
+    example.course("apply", &["--yes"]).ok();
+    assert_eq!(example.publish("demo"), json!(["one-notes", "one-tree", "welcome"]));
+
+    example.write("notes.md", "# Replaced\n");
+    example.run(&format!("material update demo/one-notes --file {}", example.dir.join("notes.md").display()));
+    example.course("pull", &[]).ok();
+    assert!(example.read("materials/one/notes.md").ends_with("# Replaced\n"));
+    example.assert_in_step();
+
+    rename("assignments/hw1", "assignments/doubling");
+    example.course("apply", &["--yes", "--delete"]).refused(REFUSED, "LIKELY_RENAME");
+    example.course("apply", &["--yes", "--new", "doubling"]).ok();
+}
+
+#[test]
+fn folder_has_the_files_that_git_has() {
+    let mut example = Example::new();
+    example.git("init");
+    example.write(".git/info/exclude", "mine.py\n");
+    for (name, content) in [(".gitignore", "*.dat\n"), ("input.dat", "1"), ("output.dat", "2"), ("mine.py", "3")] {
+        example.write(&format!("assignments/hw1/starter/{name}"), content);
+    }
+    example.git("add --force assignments/hw1/starter/input.dat");
+    example.course("apply", &["--yes"]).ok();
+    let shown = example.run("assignment show demo/hw1").to_string();
+    assert_eq!(["input.dat", "output.dat", "mine.py"].map(|name| shown.contains(name)), [true, false, false]);
+
+    example.dir = example.class.cluster.path("pulled");
+    example.course("pull", &["--course", "demo"]).ok();
+    example.assert_in_step();
+}
+
+#[test]
+fn colleague_cannot_undo_an_uncommitted_apply() {
+    let mut example = Example::new();
+    for line in ["init", "add .", "commit -m First", "clone . ../colleague"] {
+        example.git(line);
+    }
+    for (old, new) in [("# attempts = 5", "attempts = 5"), ("attempts = 5", "attempts = 6")] {
+        example.edit(TASK, old, new);
+        example.course("apply", &["--yes"]).ok();
+    }
+    example.git("commit -am Attempts");
+    example.dir = example.class.cluster.path("colleague");
+    example.edit("materials/welcome.md", "Start", "Begin");
+    example.git("commit -am Page");
+    example.course("apply", &["--yes"]).refused(REFUSED, "OLD_CHECKOUT");
+    example.git("pull --no-rebase --no-edit");
+    example.edit(TASK, "attempts = 6", "attempts = 7");
+    example.course("apply", &["--yes"]).ok();
 }

@@ -5,8 +5,16 @@ use lectern_tui_kit::action::{
     Action, BOTTOM, DOWN, EDITING, FIND, FORM, Group, LIST, NEXT_MATCH, OPEN, PANEL_KEYS, PREVIOUS_MATCH, READER,
     READER_MOVES, ROWS, SEND, Scope, TOP, UP,
 };
+pub use lectern_tui_kit::quiz::actions::*;
 use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
+
+/// Shows the announcements of a running attempt in full.
+pub const READ_ANNOUNCEMENTS: Action =
+    Action::new("announcements", &["f4"], "announcements", "Read what the staff have announced during the attempt.")
+        .in_text();
+/// The actions of a real attempt that a trial by the staff lacks.
+pub const DURING_AN_ATTEMPT: Group = Group { name: "running", title: "During an attempt", actions: &[READ_ANNOUNCEMENTS] };
 
 /// Moves the focus into and out of the chat with the tutor.
 pub const CHAT: Action = Action::new(
@@ -192,6 +200,9 @@ pub const EDIT_FILE: Action = Action::new(
     "Edit the selected file, or the one that the test is about ($VISUAL, $EDITOR).",
 )
 .in_bar();
+/// Creates a file in the working folder.
+pub const NEW_FILE: Action =
+    Action::new("new-file", &["n"], "new file", "Name a new file, and open it in your editor.").in_bar();
 /// Asks why the selected test failed.
 pub const WHY: Action = Action::new("why", &["a"], "ask why", "Ask why the selected test failed.").in_bar();
 /// Sends a failed test and the student's code to the tutor.
@@ -220,7 +231,7 @@ pub const RUN_ON_SERVER: Action =
 const WORKBENCH: Group = Group {
     name: "workbench",
     title: "Tests",
-    actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
+    actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, NEW_FILE, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
 };
 
 /// Scrolls to the next line comment.
@@ -348,48 +359,6 @@ pub const START_ATTEMPT: Action = Action::new("begin", &["b"], "start", "Start o
 
 /// The actions on a quiz's overview screen.
 pub const QUIZ: Group = Group { name: "quiz", title: "A quiz", actions: &[START_ATTEMPT, MORE_TIME] };
-
-/// Moves to the next quiz question.
-pub const NEXT_QUESTION: Action =
-    Action::new("next-question", &["n", "right", "tab"], "next", "Go to the next question.").in_bar().in_text();
-/// Moves to the previous quiz question.
-pub const PREVIOUS_QUESTION: Action =
-    Action::new("previous-question", &["p", "left", "shift-tab"], "previous", "Go to the previous question.").in_text();
-/// Selects the quiz option under the cursor, or starts typing an answer.
-pub const PICK: Action = Action::new(
-    "pick",
-    &["enter", "space"],
-    "pick or type",
-    "Select an option or type the answer. Press again to continue.",
-)
-.in_bar();
-/// Clears the answer to the current quiz question.
-pub const CLEAR_ANSWER: Action = Action::new("clear", &["x"], "no answer", "Remove the answer.");
-/// Submits the quiz attempt.
-pub const FINISH: Action = Action::new("finish", &["ctrl-s"], "submit …", "Submit the attempt.").in_bar().in_text();
-/// The help text for all numbered options. Because the options share this text, the help screen shows them on one line.
-const OPTION_HELP: &str = "Select or deselect the option with this number.";
-/// Selects an answer option with the keys 1 to 9.
-pub const OPTIONS: [Action; 9] = [
-    Action::new("option-1", &["1"], "option 1", OPTION_HELP),
-    Action::new("option-2", &["2"], "option 2", OPTION_HELP),
-    Action::new("option-3", &["3"], "option 3", OPTION_HELP),
-    Action::new("option-4", &["4"], "option 4", OPTION_HELP),
-    Action::new("option-5", &["5"], "option 5", OPTION_HELP),
-    Action::new("option-6", &["6"], "option 6", OPTION_HELP),
-    Action::new("option-7", &["7"], "option 7", OPTION_HELP),
-    Action::new("option-8", &["8"], "option 8", OPTION_HELP),
-    Action::new("option-9", &["9"], "option 9", OPTION_HELP),
-];
-
-/// The actions available while taking a quiz.
-pub const TAKING_A_QUIZ: Group = Group {
-    name: "take",
-    title: "Taking a quiz",
-    actions: &[NEXT_QUESTION, PREVIOUS_QUESTION, PICK, FINISH, CLEAR_ANSWER, UP, DOWN, TOP, BOTTOM],
-};
-/// The number keys that select answer options, in quizzes and in practice.
-pub const OPTIONS_BY_NUMBER: Group = Group { name: "options", title: "Options by their numbers", actions: &OPTIONS };
 
 /// Starts practising the topic that the student needs most.
 pub const PRACTISE_ANY: Action = Action::new("any", &["p"], "any topic", "Practise the topic you need most.").in_bar();
@@ -531,7 +500,10 @@ pub const DIAGNOSIS_SCOPE: Scope =
 pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ, &LIST] };
 /// The screen for taking a quiz.
 pub const TAKE_QUIZ_SCOPE: Scope =
-    Scope { name: "take", title: "Taking a quiz", groups: &[&TAKING_A_QUIZ, &OPTIONS_BY_NUMBER, &EDITING] };
+    Scope { name: "take", title: "Taking a quiz", groups: &[&TAKING_A_QUIZ, &DURING_AN_ATTEMPT, &OPTIONS_BY_NUMBER, &EDITING] };
+/// The screen that shows the announcements of a running attempt.
+pub const QUIZ_ANNOUNCEMENTS_SCOPE: Scope =
+    Scope { name: "quiz-announcements", title: "Announcements during a quiz", groups: &[&READER_MOVES] };
 /// The screen that shows the student's mastery of each topic.
 pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", groups: &[&MASTERY, &LIST] };
 /// The screen that shows a practice question.
@@ -596,6 +568,7 @@ pub const SCOPES: &[Scope] = &[
     GRADE_SCOPE,
     QUIZ_SCOPE,
     TAKE_QUIZ_SCOPE,
+    QUIZ_ANNOUNCEMENTS_SCOPE,
     calendar::SCOPE,
     search::SCOPE,
     notifications::SCOPE,

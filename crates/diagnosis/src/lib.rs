@@ -11,6 +11,7 @@ mod comparison;
 mod crash;
 mod errors;
 mod missing_file;
+mod parse;
 mod prints;
 mod program;
 mod question;
@@ -24,6 +25,7 @@ use std::fmt;
 
 pub use comparison::Comparison;
 pub use errors::{ErrorHelp, Location, explain_error};
+pub use missing_file::missing_file;
 pub use question::TestQuestion;
 
 use crate::program::Program;

@@ -45,9 +45,11 @@ pub mod late_text;
 mod percent;
 pub mod plan;
 pub mod points;
+pub mod quiz;
 pub mod results;
 pub mod rubric;
 pub mod scheme;
+pub mod scientific;
 pub mod statistics;
 
 pub use course::{Course, Group, GroupTotals, Rules, Tally, Work};

@@ -25,7 +25,7 @@
 pub mod action;
 pub mod app;
 pub mod chord;
-mod cluster;
+pub mod cluster;
 pub mod code;
 pub mod confirmed_change;
 mod console_keys;
@@ -44,6 +44,7 @@ pub mod painter;
 pub mod place;
 pub mod placeholders;
 pub mod program;
+pub mod quiz;
 pub mod remote;
 pub mod render_context;
 pub mod runtime;

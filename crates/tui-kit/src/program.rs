@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::action::{Action, Scope};
 use crate::files::Listing;
-use crate::place::Place;
+use crate::place::{Place, Task};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
 
@@ -36,6 +36,9 @@ pub trait Program: Debug + Sized + 'static {
     /// Whether this crate should report connection problems and the cluster's health. Set it to false in a program
     /// that already shows the status of every node.
     const REPORTS_CONNECTION: bool = true;
+    /// Whether hidden screens wait with changes until they are shown, and course-wide changes are gathered for a few
+    /// seconds. Set it in a program that a whole class has open.
+    const DEFERS_CHANGES: bool = false;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
 
@@ -73,6 +76,11 @@ pub trait Program: Debug + Sized + 'static {
     /// Returns the places that the user can jump to by name, based on the data in the model.
     fn places(_model: &Self::Model) -> Vec<Place> {
         Vec::new()
+    }
+
+    /// Returns the tasks that the finder offers on every screen.
+    fn tasks(_model: &Self::Model) -> &'static [Task<Self>] {
+        &[]
     }
 
     /// Called when the finder opens. The program can start loading more places into the model with [`Cx::run`].

@@ -7,18 +7,21 @@ use std::time::Duration;
 use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::{AssignmentRef, duration};
 use lectern_cli::format::parse_points;
+use lectern_cli::runner::NewTestsArgs;
 use lectern_cli::section::SectionArg;
 
 use super::{PreviewArgs, ReasonArg};
 
 const SET_AFTER_HELP: &str = "\
-The tests are a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
+The tests are a zip or a folder: from `checker new`, with pytest tests, or as
+for Gradescope, GitHub Classroom or Autolab.
 With --solution they are tried on this machine first, which needs lectern-runner.
 A runner gets the solution and the starter code for a trial run, and keeps the
 packages that the tests download for them.
 
 The grade is score / total * the assignment's points. The total is --total, else
-the solution's maximum, else the assignment's points when the tests were set.";
+the solution's maximum, else the points that the tests declare, else the
+assignment's points when the tests were set.";
 
 /// How test scores are used.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +62,7 @@ impl FromStr for CriterionArg {
 pub struct TestsArgs {
     /// A zip or a folder with the tests; by default the current tests are kept.
     pub bundle: Option<PathBuf>,
-    /// A zip or a folder with public tests. Students can read all its files, and run the tests with `check run`.
+    /// A zip or a folder with public tests. Students can read all its files, and run the tests with `test run`.
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
     /// A folder with your solution. The tests are set only if it gets full points, with the same results in two runs.
@@ -148,6 +151,10 @@ fn parse_time_limit(text: &str) -> Result<Duration, String> {
 #[derive(Subcommand, Debug)]
 #[allow(clippy::large_enum_variant, reason = "only one command is parsed per run")]
 pub enum CheckerCommand {
+    /// Make tests from your solution and some inputs, and try them.
+    ///
+    /// Each input becomes a test that expects your solution's output. This needs lectern-runner, and no server.
+    New(NewTestsArgs),
     /// Set the tests of an assignment, or change their settings. The tests run on each submission unless you stop them.
     #[command(after_help = SET_AFTER_HELP)]
     Set {
@@ -238,7 +245,8 @@ pub enum CheckerCommand {
         #[command(flatten)]
         preview: PreviewArgs,
     },
-    /// Remove the tests. Grades are kept.
+    /// Delete the tests. Grades are kept.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,

@@ -35,6 +35,7 @@ pub enum CourseCommand {
     /// Students see it after `course publish`.
     Create(CreateCourseArgs),
     /// Change a course.
+    #[command(name = "edit", alias = "update")]
     Update(UpdateCourseArgs),
     /// Show a course to its students.
     Publish {
@@ -94,9 +95,9 @@ pub enum CourseCommand {
         /// The course, such as `cs101`.
         course: CourseArg,
     },
-    /// Write a small example of a course folder.
+    /// Make a course folder of a repository, or write a small example.
     Init {
-        /// The new folder. Its name becomes the course's short name.
+        /// The repository, or a new folder. Its name becomes the course's short name.
         dir: PathBuf,
     },
     /// Check a course folder for mistakes, without a server.
@@ -168,7 +169,7 @@ pub struct CreateCourseArgs {
     pub instructor: String,
 }
 
-/// The arguments of `course update`.
+/// The arguments of `course edit`.
 #[derive(Args, Debug)]
 pub struct UpdateCourseArgs {
     /// The course, such as `cs101`.

@@ -16,7 +16,7 @@ pub struct GroupArgs {
     #[arg(long, value_parser = format::parse_percent)]
     pub weight: Option<i64>,
     /// Whether the group is extra credit. A weight of 5 then adds at most 5 %, and the group never lowers a grade.
-    #[arg(long)]
+    #[arg(long, num_args = 0..=1, default_missing_value = "true")]
     pub bonus: Option<bool>,
     /// How many of the lowest scores to drop.
     #[arg(long)]
@@ -39,7 +39,7 @@ pub enum GroupCommand {
     },
     /// Create a group.
     ///
-    /// To put assignments into it, use `assignment update --group`.
+    /// To put assignments into it, use `assignment edit --group`.
     Create {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,
@@ -48,6 +48,7 @@ pub enum GroupCommand {
         settings: GroupArgs,
     },
     /// Change a group.
+    #[command(name = "edit", alias = "update")]
     Update {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,
@@ -61,7 +62,8 @@ pub enum GroupCommand {
         #[command(flatten)]
         consent: ConsentArgs,
     },
-    /// Remove a group that has no assignments.
+    /// Delete a group that has no assignments.
+    #[command(name = "delete", alias = "remove")]
     Remove {
         /// The group, such as `cs101/homework`.
         group: AssignmentRef,

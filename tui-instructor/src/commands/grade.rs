@@ -2,16 +2,21 @@
 
 use std::path::PathBuf;
 
-use lectern_cli::args::{AssignmentRef, ScopeArg};
+use lectern_cli::args::{AssignmentRef, CourseArg, ScopeArg};
+use lectern_cli::section::SectionArg;
 use lectern_cli::{Error, Result, Session, course_grade, explanation, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::{curve, final_grades, rubric, rule_change, submission, team_work};
-use crate::cli::GradeCommand;
+use super::{curve, final_grades, gradebook, rubric, rule_change, submission, team_work};
+use crate::cli::{GradeCommand, GradebookCommand, SubmissionCommand};
+
+/// The note beside a new score of an excused student.
+pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
+        GradeCommand::List { scope, section } => list(&scope, section, session).await,
         GradeCommand::Bulk(command) => curve::run(command, session).await,
         GradeCommand::Set {
             assignment,
@@ -65,6 +70,15 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
         }
         GradeCommand::Hide { assignment, users } => post(&assignment, users, true, session).await,
     }
+}
+
+async fn list(scope: &ScopeArg, section: SectionArg, session: &Session) -> Result<()> {
+    if scope.assignment.is_empty() {
+        return gradebook::run(GradebookCommand::Show { course: CourseArg::new(&scope.course), section }, session)
+            .await;
+    }
+    let assignment = AssignmentRef::new(&scope.course, &scope.assignment);
+    submission::run(SubmissionCommand::List { assignment, user: None, needs_grading: false, section }, session).await
 }
 
 /// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new
@@ -162,7 +176,16 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let (score, possible) = (text::points(grade.score), text::points(grade.points_possible));
     let frozen = if grade.frozen { " The grade is frozen above what the current rules give." } else { "" };
     let automatic = if grade.automatic || grade.by_checker { " The score stays automatic." } else { "" };
-    format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}")
+    format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
+}
+
+/// Returns the sentences to add if a new score doesn't count.
+pub fn excused_warning(grade: &v1::Grade) -> &'static str {
+    if grade.excused {
+        " The student is excused, so it doesn't count. To count it, use `extend set --excused false`."
+    } else {
+        ""
+    }
 }
 
 async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
@@ -190,6 +213,12 @@ mod tests {
             "ada: 25 of 20 (hidden until you post it). This is above the maximum."
         );
         assert_eq!(describe_grade("ada", &grade(200_000)), "ada: 20 of 20 (hidden until you post it).");
+    }
+
+    #[test]
+    fn says_that_excused_score_does_not_count() {
+        let grade = v1::Grade { excused: true, ..v1::Grade::default() };
+        assert!(describe_grade("ada", &grade).contains("is excused, so it doesn't count"));
     }
 
     #[test]

@@ -14,9 +14,11 @@ use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::daily::{self, Agenda, Charts, Directory};
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
+use crate::builder::blueprint::Blueprint;
 use crate::commands::checker::{self, RerunStatus};
 use crate::commands::criteria::{self, CriteriaImport};
 use crate::commands::fill::{self, FilledExport};
+use crate::commands::grade::EXCUSED_NOTE;
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
@@ -185,6 +187,10 @@ reads! {
     Assignment(hw: AssignmentRef) => v1::Assignment {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetAssignmentRequest { course, assignment }, reply).await?.assignment.unwrap_or_default()
+    }
+    /// An assignment with its rubric, tests or questions.
+    Blueprint(hw: AssignmentRef) => Box<Blueprint> {
+        Box::new(check_auth(Box::pin(Blueprint::load(&hw, session)).await, reply).await?)
     }
     /// Who was present for an assignment, and its room codes.
     Attendance(hw: AssignmentRef) => v1::ListAttendanceResponse {
@@ -648,6 +654,7 @@ async fn preview_grades(
         let read = check_auth(read, reply).await?;
         (request.what, excuses, notes, criteria) = (read.what, read.excuses, read.notes, read.criteria);
     }
+    check_auth(grade_file::add_excuses(&mut request, &excuses, session).await, reply).await?;
     let mut answer = match &request.what {
         Some(_) => call(session, request.clone(), reply).await?,
         None => v1::ChangeGradesResponse::default(),
@@ -722,6 +729,7 @@ fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
         (_, None) => (v1::ImportAction::Delete, format!("{before} is removed")),
         _ => (v1::ImportAction::Update, format!("{before} becomes {after}")),
     };
+    let message = if change.excused && change.after.is_some() { format!("{message}; {EXCUSED_NOTE}") } else { message };
     let subject = format!("{} {}", student.name, change.assignment_slug);
     v1::ImportRow { line: change.line, action: action.into(), subject, message }
 }

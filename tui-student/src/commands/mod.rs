@@ -8,6 +8,7 @@ mod course;
 mod draft;
 mod extend;
 mod grade;
+mod last_run;
 mod mirror;
 pub mod outbox;
 mod own_data;
@@ -81,6 +82,7 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Extension(ExtensionCommand::List { scope }) => {
             lectern_cli::extension::list(&scope, false, &SectionArg::default(), session).await
         }
+        Command::Tutor(args) => tutor::ask(tutor::AskArgs { tutor: true, ..args }, session).await,
         Command::Ask(args) => tutor::ask(args, session).await,
         Command::Thread(ThreadCommand::Talk(command)) => threads::thread(command, session).await,
         Command::Thread(ThreadCommand::HandOver(command)) => tutor::hand_over(command, session).await,

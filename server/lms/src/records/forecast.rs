@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use lectern_grading::late_quote;
 use lectern_grading::results::OpenWork;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
@@ -11,7 +12,7 @@ use crate::access::context::View;
 use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
-use crate::records::gradebook_rows::Row;
+use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, late_rules, late_terms, lateness};
 use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
@@ -41,6 +42,8 @@ pub(crate) fn open_work(
         } else if let Some(submission) = &submission {
             let status = lateness::status(submission);
             status.due_at_ms.filter(|_| status.late).map(|due_ms| (due_ms, submission.submitted_at_ms))
+        } else if is_done_on_paper(cell) {
+            None
         } else {
             let dates = dates::effective(view.store, course, assignment, user_id)?;
             let can_submit =
@@ -53,10 +56,11 @@ pub(crate) fn open_work(
         };
         let rule = late_rules::of(view.store, course, &ledger.policy, assignment)?;
         let late_ms = rule.late_ms(due_ms, submitted_ms);
-        let is_waived = cell.late_waived && cell.posted;
+        let is_graded = submission.as_ref().is_some_and(|it| it.attempt == cell.graded_attempt);
+        let is_waived = cell.late_waived && cell.posted && is_graded;
         let mut units = cell.late_days;
         // A frozen grade gives up its units once another attempt is graded.
-        let thaws = cell.frozen && submission.as_ref().is_some_and(|it| it.attempt != cell.graded_attempt);
+        let thaws = cell.frozen && !is_graded;
         if submission.is_none() || thaws || (cell.late_waived && !cell.posted) {
             let user_ids = late_terms::submitters(view.store, assignment, user_id)?;
             let mut payers = late_terms::payers(view.store, &book, assignment, &rule.settings, &user_ids)?;
@@ -67,6 +71,7 @@ pub(crate) fn open_work(
             }
             let account = book.account(view.store, user_id)?;
             let earlier = indexes.iter().take_while(|other| **other != index).map(|other| &ledger.assignments[*other]);
+            let earlier = earlier.filter(|other| !is_done_on_paper(row.cell(other.number)));
             let for_retakes: u32 = earlier.map(|other| account.retake_cost(other, &rule.settings.allowance)).sum();
             payers[0].units = payers[0].units.map(|left| left.saturating_sub(for_retakes));
             let shares = late_quote::quote(&rule, &payers, points_possible(assignment), late_ms).shares;
@@ -81,12 +86,19 @@ pub(crate) fn open_work(
     Ok(open)
 }
 
+/// Returns true if the staff scored the work without a submission, so that none is expected.
+fn is_done_on_paper(cell: Cell) -> bool {
+    cell.attempts == 0 && cell.posted && !cell.missing && cell.score > Some(0)
+}
+
 /// Returns the totals that the calling student would have with some other scores. Excused work stays excused.
+/// `try_grade` returns what would be stored if a grader entered a grade.
 pub(crate) fn what_if(
     view: &View<'_>,
     access: &CourseAccess,
     ledger: &mut Ledger,
     scores: &[v1::WhatIfScore],
+    try_grade: impl Fn(&AssignmentRecord, GradeRecord) -> Result<Option<GradeRecord>>,
 ) -> Result<v1::GradeProjection> {
     let user_id = view.actor.user_id();
     let row = ledger.row(view.store, &access.course.course_id, user_id)?;
@@ -109,15 +121,19 @@ pub(crate) fn what_if(
         let score = entered[&work.index];
         let mark = &mut marks[work.index];
         *mark = work.mark(score, points_possible(assignment));
-        // A frozen grade keeps its deduction, and a score that staff gave without a submission has none.
+        // The late rule alone doesn't give the deduction of a frozen grade, or of the average of several attempts.
         let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
-        let is_on_paper = row.cell(assignment.number).attempts == 0
-            && posted.as_ref().is_some_and(|it| !it.automatic && it.entered_score > 0);
         let counted = effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?;
-        let is_frozen = posted.as_ref().is_some_and(|it| it.frozen.is_some() && counted > 0 && it.attempt == counted);
-        if let Some(posted) = posted.filter(|_| is_on_paper || is_frozen) {
-            mark.score = mark.score.max(Some(score - posted.points_deducted));
-            mark.late &= !is_on_paper;
+        if let Some(posted) = posted.filter(|it| it.points_possible.is_some() && counted > 0) {
+            let typed = GradeRecord {
+                entered_score: score,
+                attempt: counted,
+                late_waived: posted.late_waived && posted.attempt == counted,
+                grader_user_id: user_id.into(),
+                automatic: false,
+                ..posted
+            };
+            mark.score = try_grade(assignment, typed)?.as_ref().map(grade::score);
         }
         if mark.score != Some(score) {
             after_deductions.push(v1::WhatIfScore { assignment_slug: assignment.slug.clone(), score: mark.score });

@@ -90,6 +90,8 @@ pub const COURSE_FOLDERS: u32 = 10;
 /// From this level, students download pages without comments, pictures cause no notifications, and materials and
 /// modules record a release by hand.
 pub const HIDDEN_MATERIAL: u32 = 11;
+/// From this level, the answer to a numeric question can be very large or very small.
+pub const SCIENTIFIC_NUMBERS: u32 = 11;
 /// From this level, runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
 /// From this level, a question's options can have weights.
@@ -161,6 +163,8 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::AnswerAsTutor(request) if request.answer.as_ref().is_some_and(|it| it.confidence != 0) => ADAPTIVE_TUTOR,
         Body::SignInWithClaims(claims) if !claims.current_token_id.is_empty() => SAME_PERSON,
         Body::SignInWithClaims(claims) if claims.groups_unknown => PROVIDER_CLAIMS,
+        Body::ChangeGrades(request) if !request.excuses.is_empty() => SCORE_CAUSES,
+        Body::UpdateCourse(request) if !request.bind_formulas_like.is_empty() => BOUND_FORMULAS,
         Body::UpdateCourse(request) if request.keep_times => KEEP_TIMES,
         _ if has_late_rules(body) => LATE_RULES,
         _ if has_audience(body) => AUDIENCES,

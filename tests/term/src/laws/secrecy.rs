@@ -10,7 +10,7 @@ use crate::class::{INSTRUCTOR, LIMITED_TA, Name, OUTSIDERS, STUDENTS, TA};
 use crate::client;
 use crate::draw::{Choice, choice};
 use crate::pages::Page;
-use crate::term::Term;
+use crate::term::{Term, username};
 
 pub(super) const CHECKS: &[Check] = &[
     Check::effect(8, "another student's work", classmate),
@@ -100,6 +100,7 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     if judge.except(
         (waives || is_retake)
             && (balances(before) != balances(after)
+                || changes.iter().any(|it| it.cell.assignment != assignment)
                 || !before.tables.differences(&after.tables, lectern_lms::Table::Submissions).is_empty()),
         "a waiver or a retake changes the units for late work at once, because the late warning must be true",
     ) {
@@ -141,7 +142,17 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         compare(event, judge, who, [&event.before, term], |_| true);
     }
     ((!settings.published || !settings.sections.is_empty()) && judge.dice.chance(30)).then_some(())?;
-    let who = judge.dice.name(term.students().into_iter().filter(|user| !term.shows(user, assignment)))?;
+    // A regrade request stays with its author, even if the score is hidden again.
+    let has_asked = |user: Name| {
+        read!(term, INSTRUCTOR, list_regrades {})
+            .unwrap_or_default()
+            .regrades
+            .iter()
+            .any(|it| it.assignment_slug == assignment && username(it.author.as_ref()) == user)
+    };
+    let who = judge
+        .dice
+        .name(term.students().into_iter().filter(|user| !term.shows(user, assignment) && !has_asked(user)))?;
     let edited = term.with(client::edit(term, assignment, false, |it| {
         it.title = "Another title".into();
         it.points_possible += 7 * POINT;
@@ -151,6 +162,8 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     // The student can learn the name from a formula, or by attending as a guest, and in no other way.
     let explained = format!("{:?}", read!(term, who, explain_course_grade {}).map(|it| (it.groups, it.open)));
     judge.expect(!explained.contains(&format!("\"{assignment}\"")), "named in the explanation", (who, assignment));
+    // A student whom the staff have scored was there.
+    term.grade(Cell { assignment, user: who }).is_none().then_some(())?;
     let guest = term.with(command!(OpenRoomCode { assignment }))?.after(who, command!(CheckIn { code: assignment }));
     let is_closed = guest.is_none() || judge.except(assignment == "meeting", "a meeting's guest sees the meeting");
     judge.expect(is_closed, "opened by a room code", (who, assignment));
@@ -185,7 +198,8 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         "list_admissions",
         "list_attendance",
     ];
-    event.step.assignment().filter(|it| event.before.is_anonymous(it) && event.after.is_anonymous(it))?;
+    let assignment =
+        event.step.assignment().filter(|it| event.before.is_anonymous(it) && event.after.is_anonymous(it))?;
     matches!(
         event.step.body,
         Body::Submit(_) | Body::SetGrade(_) | Body::SetMarks(_) | Body::GiveFeedback(_) | Body::ChooseAttempt(_)
@@ -193,7 +207,11 @@ fn anonymous(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     .then_some(())?;
     let moves_late_days =
         event.before.differences(&event.after).iter().any(|it| Some(it.cell.assignment) != event.step.assignment());
-    if judge.except(moves_late_days, "late days that anonymous work takes or frees change the deductions of other work")
+    let is_shared =
+        STUDENTS.iter().any(|user| !event.before.shows(user, assignment) && event.after.shows(user, assignment));
+    if judge.except(is_shared, "a team's submission assigns anonymous work to its members in other sections")
+        || judge
+            .except(moves_late_days, "late days that anonymous work takes or frees change the deductions of other work")
     {
         return None;
     }

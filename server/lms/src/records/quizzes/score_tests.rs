@@ -1,4 +1,6 @@
-use lectern_proto::{POINT, v1::NumericAnswer};
+use lectern_grading::quiz::Mark;
+use lectern_proto::POINT;
+use lectern_proto::v1::{ItemContent, ItemKind, ItemRegrade, NumericAnswer, RegradeRule};
 
 use crate::requests::quizzes::fixture::{chosen, item, typed};
 

@@ -17,7 +17,7 @@ use crate::records::assignment::{self, points_possible};
 use crate::records::checks::{checker, of_attempt, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
-use crate::records::quizzes::{attempt, quiz, written};
+use crate::records::quizzes::{attempt, quiz, time, written};
 use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
@@ -369,6 +369,9 @@ impl<'a> Facts<'a> {
             }
             let submitted = work.attempts.iter_mut().find(|it| it.number == taken.attempt);
             let Some(submitted) = submitted.filter(|_| !attempt::is_in_progress(&taken)) else { continue };
+            if let Some(due_ms) = submitted.due_ms.as_mut().filter(|_| rules.has_causes) {
+                *due_ms += time::continued_for_ms(store, &taken)?;
+            }
             let marking = written::marking(store, &taken)?;
             (submitted.result, submitted.waived) = (Some(Raw::Points(taken.score)), marking.waive_late);
             if marking.overall_revision > 0 || !rules.has_causes {
@@ -420,7 +423,9 @@ impl<'a> Facts<'a> {
             let by_policy = by_policy.filter(|_| !is_away);
             let former = grade.points_possible.filter(|_| rules.has_causes);
             let scaled = former.and_then(|former| points::share(grade.entered_score, former, work.possible));
-            let adjusted = scaled.unwrap_or(grade.entered_score);
+            // A score out of 0 points has no share to scale.
+            let adjusted =
+                scaled.or(by_policy.filter(|_| former == Some(0) && work.possible > 0)).unwrap_or(grade.entered_score);
             work.missing = if grade.adjusted_by_user_id.is_empty() { by_policy } else { Some(adjusted) };
         } else if by_policy.is_some() && !work.excused {
             match missing::classify(view, rules.course, self.assignment, user_id)? {
