@@ -504,7 +504,7 @@ pub struct WhyArgs {
     pub assignment: AssignmentRef,
     /// The test's name, or a part of it; by default the first failed test.
     pub test: Option<String>,
-    /// The attempt; by default the latest, or your last `check run` if that is newer.
+    /// The attempt; by default the latest, or your last `test run` if that is newer.
     #[arg(long, default_value_t = 0)]
     pub attempt: u32,
     /// Also ask the tutor. This sends the test's result and your code to its language model, and saves them in a
