@@ -51,7 +51,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Edit an assignment",
         ASSIGNMENT,
-        "assignment update {}",
+        "assignment edit {}",
         "build change rename task instructions points starter attach homework",
     )
     .opens(build),
@@ -65,7 +65,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Edit tests",
         ASSIGNMENT,
-        "checker set {} FOLDER",
+        "test set {} FOLDER",
         "new add create write upload automatic autograder input output cases",
     )
     .opens(|it, cx| cx.push(BuilderScreen::new(hw(it), Part::NewTest))),
@@ -85,7 +85,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Publish or hide an assignment",
         ASSIGNMENT,
-        "assignment update {} --published",
+        "assignment edit {} --published",
         "unpublish release visible draft quiz",
     )
     .opens(build)
@@ -93,7 +93,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Change a due date",
         ASSIGNMENT,
-        "assignment update {} --due fri",
+        "assignment edit {} --due fri",
         "move postpone set deadline opens closes attempts",
     )
     .opens(|it, cx| cx.push(BuilderScreen::new(hw(it), Part::Dates)))
@@ -118,7 +118,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Write an announcement",
         COURSE,
-        "announcement post {} --title TEXT --body TEXT",
+        "announcement create {} --title TEXT --body TEXT",
         "new make send tell email message class students news",
     )
     .opens(|it, cx| cx.push(WriteScreen::announcement(&it.name))),
@@ -127,7 +127,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Upload a material",
         COURSE,
-        "material add {} FILE",
+        "material upload {} FILE",
         "new share post lecture slides notes pdf file handout reading",
     )
     .opens(materials)
@@ -148,17 +148,17 @@ pub const TASKS: &[Task<Instructor>] = &[
         "copy clone repeat weekly last week's lab quiz homework",
     )
     .opens(duplicate),
-    Task::new("Delete an assignment", ASSIGNMENT, "assignment remove {} --reason TEXT", "quiz homework").opens(delete),
+    Task::new("Delete an assignment", ASSIGNMENT, "assignment delete {} --reason TEXT", "quiz homework").opens(delete),
     Task::new("Type scores", COURSE, "grade set {}/NAME STUDENT 10", "enter record change marks points paper exam")
         .opens(gradebook),
     Task::new("Show who has submitted", ASSIGNMENT, "submission list {}", "see hasn't not missing late work students"),
     Task::new("Hide grades", ASSIGNMENT, "grade hide {}", "unpost marks scores").then(&actions::HIDE),
-    Task::new("Download submissions", ASSIGNMENT, "submission fetch {}", "export save work files offline")
+    Task::new("Download submissions", ASSIGNMENT, "submission download {}", "export save work files offline")
         .then(&actions::FETCH_WORK),
     Task::new(
         "Submit for a student",
         ASSIGNMENT,
-        "submission add {} STUDENT FILE --reason TEXT",
+        "submission create {} STUDENT FILE --reason TEXT",
         "upload mailed work behalf",
     )
     .opens(submit_for),
@@ -171,9 +171,9 @@ pub const TASKS: &[Task<Instructor>] = &[
         "check plagiarism cheating copying similarity jplag moss",
     )
     .then(&actions::SIMILAR),
-    Task::new("Show test results", ASSIGNMENT, "checker results {}", "see failed autograder")
+    Task::new("Show test results", ASSIGNMENT, "test results {}", "see failed autograder")
         .opens(|it, cx| cx.push(screen_of(TestResults::new(hw(it))))),
-    Task::new("Rerun tests", ASSIGNMENT, "checker rerun {}", "run again autograder")
+    Task::new("Rerun tests", ASSIGNMENT, "test rerun {}", "run again autograder")
         .opens(|it, cx| cx.push(RerunScreen::new(hw(it)))),
     Task::new(
         "Show an assignment's statistics",
@@ -196,7 +196,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new(
         "Add a question to the bank",
         COURSE,
-        "question add {} FILE",
+        "question create {} FILE",
         "new create write multiple choice numeric essay",
     )
     .opens(|it, cx| cx.push(BankScreen::new(&it.name)))
@@ -257,7 +257,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new("Create teams", COURSE, "team create {} NAME", "new add make groups partners pairs")
         .opens(|it, cx| cx.push(screen_of(TeamSets { course: it.name.clone() })))
         .then(&actions::ADD),
-    Task::new("Edit or publish a course", COURSE, "course update {}", "settings rename complete time zone")
+    Task::new("Edit or publish a course", COURSE, "course edit {}", "settings rename complete time zone")
         .then(&actions::COURSE_SETTINGS),
     Task::new("Create a course", "", "course create NAME --title TEXT", "new add class")
         .opens(|_, cx| cx.push(course_form::create())),

@@ -14,7 +14,8 @@ pub const READ_ANNOUNCEMENTS: Action =
     Action::new("announcements", &["f4"], "announcements", "Read what the staff have announced during the attempt.")
         .in_text();
 /// The actions of a real attempt that a trial by the staff lacks.
-pub const DURING_AN_ATTEMPT: Group = Group { name: "running", title: "During an attempt", actions: &[READ_ANNOUNCEMENTS] };
+pub const DURING_AN_ATTEMPT: Group =
+    Group { name: "running", title: "During an attempt", actions: &[READ_ANNOUNCEMENTS] };
 
 /// Moves the focus into and out of the chat with the tutor.
 pub const CHAT: Action = Action::new(
@@ -499,8 +500,11 @@ pub const DIAGNOSIS_SCOPE: Scope =
 /// A quiz's overview screen.
 pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ, &LIST] };
 /// The screen for taking a quiz.
-pub const TAKE_QUIZ_SCOPE: Scope =
-    Scope { name: "take", title: "Taking a quiz", groups: &[&TAKING_A_QUIZ, &DURING_AN_ATTEMPT, &OPTIONS_BY_NUMBER, &EDITING] };
+pub const TAKE_QUIZ_SCOPE: Scope = Scope {
+    name: "take",
+    title: "Taking a quiz",
+    groups: &[&TAKING_A_QUIZ, &DURING_AN_ATTEMPT, &OPTIONS_BY_NUMBER, &EDITING],
+};
 /// The screen that shows the announcements of a running attempt.
 pub const QUIZ_ANNOUNCEMENTS_SCOPE: Scope =
     Scope { name: "quiz-announcements", title: "Announcements during a quiz", groups: &[&READER_MOVES] };

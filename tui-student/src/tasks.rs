@@ -22,7 +22,7 @@ pub const TASKS: &[Task<Student>] = &[
         .then(&actions::WRITE),
     Task::new("Start working in a folder", ASSIGNMENT, "start {}", "download get starter code files homework")
         .then(&actions::START),
-    Task::new("Run the tests", ASSIGNMENT, "check run {}", "autograder results failed why").then(&actions::TESTS),
+    Task::new("Run the tests", ASSIGNMENT, "test run {}", "autograder results failed why").then(&actions::TESTS),
     Task::new("Take a quiz", QUIZ, "quiz start {}", "begin continue exam midterm"),
     Task::new("Read feedback", ASSIGNMENT, "grade show {}", "see comments rubric score mark").then(&actions::FEEDBACK),
     Task::new("Request a regrade", ASSIGNMENT, "regrade request {} --body TEXT", "ask appeal remark wrong grade")
