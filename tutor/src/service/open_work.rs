@@ -69,12 +69,13 @@ impl OpenWork {
         for (at, original) in student_turns(asked) {
             let text = asked.in_english(original);
             let is_about_work = intent::refers_to_work(text)
+                || intent::refers_to_work(original)
+                || task.shares_word_with(&Wording::new(text))
                 || TestQuestion::parse(original).is_some()
                 || !self.mentioned_in_either(original, text).is_empty();
             let wants_example = intent::wants_example(text)
                 && intent::is_general_question(text)
-                && content_words(text).iter().any(|stem| self.course.has(stem))
-                && !task.shares_word_with(&Wording::new(text));
+                && content_words(text).iter().any(|stem| self.course.has(stem));
             if is_about_work {
                 start = None;
             } else if wants_example || intent::changes_subject(text) {
@@ -95,7 +96,7 @@ impl OpenWork {
             let wording = Wording::new(text);
             let found = self.mentioned_in_either(original, text);
             let stays = || seen.iter().any(|(_, task)| task.shares_word_with(&wording));
-            if !found.is_empty() || intent::refers_to_work(text) {
+            if !found.is_empty() || intent::refers_to_work(text) || intent::refers_to_work(original) {
                 general_since = None;
             } else if !seen.is_empty()
                 && intent::is_general_question(text)
