@@ -77,8 +77,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             Ok(())
         }
         RosterCommand::ExtraTime { course, user, percent, reason } => {
-            let extra_time_percent = Some(percent);
-            let update = v1::UpdateEnrollmentRequest { extra_time_percent, ..empty_update() };
+            let update = v1::UpdateEnrollmentRequest { extra_time_percent: Some(percent), ..empty_update() };
             update_enrollment(&course, user, reason, update, session).await
         }
         RosterCommand::Role { course, user, role, reason } => {

@@ -246,7 +246,7 @@ impl Screen<Instructor> for BankScreen {
             (APPROVE, Some(item)) => self.confirm_approve(&item, cx),
             (SELECT_QUESTION, Some(item)) => self.toggle_selection(item.number),
             (NEW_QUIZ, _) if self.marked.borrow().is_empty() => {
-                cx.push(super::assignment_form::create_quiz(&self.course, cx.model))
+                cx.push(super::assignment_form::create_quiz(&self.course, cx.model));
             }
             (NEW_QUIZ, _) => cx.push(quiz_form::create(&self.course, &self.marked, cx.model)),
             (IMPORT_ITEMS, _) => cx.push(import::items(&self.course)),

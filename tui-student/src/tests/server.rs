@@ -81,11 +81,10 @@ fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
         Effect::Read(Read::Assignment(place)) => {
             let found = assignments().into_iter().find(|it| it.slug == place.assignment).unwrap_or_default();
             let bare = v1::Assignment { settings: Some(bare_settings()), attachments: Vec::new(), ..found.clone() };
-            let answer = match mode {
+            Message::Assignment(match mode {
                 ServerMode::Empty => Ok((bare, NOW_MS)),
                 mode => result_for(mode, || (found, NOW_MS)),
-            };
-            Message::Assignment(answer)
+            })
         }
         Effect::Read(Read::Attempts(_)) => Message::Attempts(result_for(mode, attempts)),
         Effect::Read(Read::Explanation(_)) => Message::Explanation(result_for(mode, || None)),

@@ -10,8 +10,10 @@ use crate::course::Course;
 use crate::kinds::{Material, StoredFile};
 use crate::parts::{Kind, PartId};
 
+type Likeness = fn(&Material) -> (&str, &str);
+
 /// What shows that two materials are the same, strongest first.
-const LIKENESSES: [fn(&Material) -> (&str, &str); 5] = [
+const LIKENESSES: [Likeness; 5] = [
     |it| (&it.file.name, ""),
     |it| (&it.file.digest, file_name(&it.file.name)),
     |it| (&it.file.digest, ""),
@@ -87,16 +89,16 @@ impl Folder {
     fn keep_bare_names(&mut self, live: &Course, base: &Base, renamed: &Keys) {
         let names: BTreeMap<&String, &String> = live.materials.iter().map(|it| (&it.slug, &it.file.name)).collect();
         for material in self.course.materials.iter_mut().filter(|it| !renamed.contains_key(&it.slug)) {
-            let bare = StoredFile { name: file_name(&material.file.name).into(), ..material.file.clone() };
-            let was_bare = base.get(&id(&material.slug)).is_some_and(|it| recorded(it, "file") == digest(&json!(bare)));
+            let flat = StoredFile { name: file_name(&material.file.name).into(), ..material.file.clone() };
+            let was_bare = base.get(&id(&material.slug)).is_some_and(|it| recorded(it, "file") == digest(&json!(flat)));
             if names
                 .get(&material.slug)
-                .map_or(was_bare, |name| **name == bare.name || (was_bare && !name.contains('/')))
+                .map_or(was_bare, |name| **name == flat.name || (was_bare && !name.contains('/')))
             {
                 if let Some(placed) = self.layout.materials.get_mut(&material.slug) {
-                    placed.file = bare.clone();
+                    placed.file = flat.clone();
                 }
-                material.file = bare;
+                material.file = flat;
             }
         }
     }

@@ -32,8 +32,8 @@ pub(super) fn find(path: &str, first_line: usize, text: &str) -> Vec<Link> {
             }
             _ => continue,
         };
-        let link = |target| Link { place: format!("{path}:{line}"), page: String::new(), target };
-        links.extend(targets.into_iter().filter(|target| !target.contains('@')).map(link));
+        let to_link = |target| Link { place: format!("{path}:{line}"), page: String::new(), target };
+        links.extend(targets.into_iter().filter(|target| !target.contains('@')).map(to_link));
     }
     links
 }

@@ -45,8 +45,8 @@ pub fn check_help(mut program: Command, help: &Help) {
 
 /// Asserts that the program still has every subcommand that the releases in the folder `released` had.
 pub fn check_released_commands(program: &Command, released: &Path) {
-    let releases = released.read_dir().expect("the folder exists").flatten();
-    let rows: String = releases.filter_map(|it| std::fs::read_to_string(it.path().join("commands.tsv")).ok()).collect();
+    let folders = released.read_dir().expect("the folder exists").flatten();
+    let rows: String = folders.filter_map(|it| std::fs::read_to_string(it.path().join("commands.tsv")).ok()).collect();
     let own: Vec<_> = rows.lines().filter_map(|row| row.strip_prefix(program.get_name())?.split('\t').nth(1)).collect();
     assert!(!own.is_empty(), "no released commands were found");
     for path in own {

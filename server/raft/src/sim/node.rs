@@ -26,6 +26,7 @@ pub(crate) struct Install {
 }
 
 /// An item in a node's inbox.
+#[expect(clippy::large_enum_variant, reason = "nearly all items are inputs")]
 pub(crate) enum Delivery {
     Input(Input),
     /// A command to propose. It gets its timestamp when the node takes it from the inbox.

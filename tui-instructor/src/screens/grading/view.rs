@@ -305,11 +305,11 @@ impl GradingScreen {
                 lines.push(Line::styled("frozen: the current rules give less", ctx.theme.warn));
             }
             if !grade.grade_matches_current_submission {
-                let graded = match grade.attempt {
+                let warning = match grade.attempt {
                     0 => "graded before any submission".into(),
                     attempt => format!("graded attempt {attempt}"),
                 };
-                lines.push(Line::styled(graded, ctx.theme.warn));
+                lines.push(Line::styled(warning, ctx.theme.warn));
             }
         }
         lines.into_iter().flat_map(|line| text::wrapped(&line.to_string(), width, line.style)).collect()
