@@ -61,11 +61,11 @@ impl Samples {
     /// Takes new samples from entries that were just committed.
     pub(crate) fn update<D: Disk>(&mut self, log: &Log<D>, entries: &[Entry]) {
         let Some(first) = entries.first() else { return };
-        let opening = |(start, _): (u64, u64)| {
+        let opening = |start: u64| {
             let position = usize::try_from((start + 1).checked_sub(first.index)?).ok()?;
             Sample::of(entries.get(position)?)
         };
-        self.opening = log.term_index.term_starts().filter_map(opening).last().or(self.opening);
+        self.opening = term_starts(log, first.index - 1).filter_map(opening).last().or(self.opening);
         self.latest = entries.iter().rev().find_map(Sample::of).or(self.latest);
     }
 
@@ -91,6 +91,15 @@ pub(crate) fn keep_openings<D: Disk>(log: &Log<D>, through: u64) -> Batch {
 }
 
 fn openings<D: Disk>(log: &Log<D>, through: u64) -> impl Iterator<Item = Sample> + '_ {
-    let starts = log.term_index.term_starts().take_while(move |(start, _)| *start < through);
-    starts.filter_map(|(start, _)| Sample::read(&log.disk, start + 1))
+    let starts = term_starts(log, 0).take_while(move |start| *start < through);
+    starts.filter_map(|start| Sample::read(&log.disk, start + 1))
+}
+
+/// Returns the indexes from `from` on at which terms begin. The last compacted entry can be one of them.
+fn term_starts<D: Disk>(log: &Log<D>, from: u64) -> impl Iterator<Item = u64> + '_ {
+    let (cut, term) = log.term_index.truncated();
+    let is_start =
+        cut >= from && log.disk.get(&format::term_key(term)).ok().flatten() == Some(format::encode_numbers(&[cut]));
+    let later = log.term_index.term_starts().map(|(start, _)| start).filter(move |start| *start >= from);
+    is_start.then_some(cut).into_iter().chain(later)
 }
