@@ -69,6 +69,7 @@ const EXEMPT: &[(&str, &str)] = &[
     ("ImportTeamsRequest.lower", "an option of the action"),
     ("ImportTeamsRequest.partial", "an option of the action"),
     ("ImportUsersRequest.partial", "an option of the action"),
+    ("PutChunkRequest.more", "only adds chunks"),
     ("RegradeItemRequest.lower", "an option of the action"),
     ("SetFinalGradeRequest.label", "a percentage is meant to replace it"),
     ("SetFinalGradeRequest.levels", "a percentage is meant to replace it"),
