@@ -253,15 +253,17 @@ fn grade_late_work_in_tui(class: &mut Class, [ada, bob, _]: &[Person; 3]) {
         // Poll, because Bob's work briefly counts as missing and then as ungraded.
         let printed = list().json();
         let score = |index: usize| &printed["submissions"][index]["grade"]["score"];
-        ([score(0), score(1), score(2)] == ["9", "7.5", "0"]).then_some(())
+        ([score(0), score(1)] == ["9", "7.5"]).then_some(())
     });
     screen.keys("ctrl-c");
     screen.exit();
     screen.assert_restored();
 
-    // Bob is 30 hours late, which counts as two days with a deduction of 10% per day. Carl's missing work automatically
-    // scores 0.
+    // Bob is 30 hours late, which counts as two days with a deduction of 10% per day. Carl joined after the new due
+    // date, so no rule gives him 0.
     let via_restarted = noether.via(&class.cluster.restart_and_catch_up(killed_node));
+    assert_eq!(list().json()["submissions"][2]["grade"], Value::Null);
+    via_restarted.run_line("grade set cs101/hw2 carl 0").ok();
     let given = via_restarted.run_line("submission list cs101/hw2");
     assert_eq!(given.column("submissions", "grade/points_deducted"), ["0", "2", "0"]);
     via_restarted.run_line("grade post cs101/hw2").ok();

@@ -472,9 +472,11 @@ fn unlink_provider_works_in_batches() {
     }
     assert_eq!(counts, [498, 3]);
     assert_eq!(["ada", "ines", "u0", "u499"].map(|session| campus.works(session)), [true, true, false, false]);
-    // The account is in use, so a new link needs more than its name.
+    // The provider's address went with the link, and a name alone opens no account in use.
     campus.assert_refused(person("u0", ""));
-    campus.update("u0", v1::UpdateUserRequest { email: Some("u0@uni.example".into()), ..Default::default() });
+    let request =
+        v1::UpdateUserRequest { user: "u0".into(), email: Some("u0@uni.example".into()), ..Default::default() };
+    campus.world.run::<()>("ada", Body::UpdateUser(request)).unwrap();
     assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
 }
 
