@@ -142,7 +142,7 @@ impl Program {
             }
             ([_], _) => false,
             (_, true) => {
-                assignment.is_numbered() || (series.iter().any(|it| self.has_partner(*it, other)) && !is_repeated(only))
+                assignment.is_numbered() || ((has_siblings || self.has_partner(only, other)) && !is_repeated(only))
             }
             (weights, false) => {
                 op == ItemOp::Binary(Operator::Multiply)

@@ -1,6 +1,8 @@
 //! Binds a course's formulas to its assignments and groups, so that creating, publishing or deleting other work doesn't
 //! change what they mean. Also describes the bindings to the staff.
 
+use std::collections::BTreeSet;
+
 use lectern_proto::internal::v1::{BoundName, BoundPair, BoundPlaces, FormulaBindings};
 use lectern_proto::v1::GradingPolicy;
 
@@ -22,7 +24,8 @@ pub fn bind(policy: &GradingPolicy, outline: &Outline<'_>, occasion: Occasion) -
     let mut outline = outline.clone();
     // Pair the published work first, so that a draft can't take its partner away.
     let published = Outline { assignments: outline.published().collect(), ..outline.clone() };
-    outline.bindings.pairs.extend(pairs(&compile(policy, &published, false)));
+    let published = compile(policy, &published, false);
+    outline.bindings.pairs.extend(pairs(&published));
     let program = compile(policy, &outline, false);
     let catalog = &program.catalog;
     let names = program.names.iter().filter_map(|(name, named)| {
@@ -37,8 +40,7 @@ pub fn bind(policy: &GradingPolicy, outline: &Outline<'_>, occasion: Occasion) -
     outline.bindings.pairs = pairs(&program);
     let complete = compile(policy, &outline, true);
     if occasion == Occasion::Saved {
-        let repeated = complete.pairs.repeated.iter().map(|index| complete.catalog.assignments[*index].id.clone());
-        outline.bindings.repeated_ids = repeated.collect();
+        outline.bindings.repeated_ids = repeated(&complete, &published);
     }
     let groups: Vec<usize> = complete.pairs.positional.union(&program.pairs.positional).copied().collect();
     let orders: Vec<Vec<BoundPlaces>> = groups.iter().map(|group| orders(catalog, *group)).collect();
@@ -62,6 +64,17 @@ fn compile(policy: &GradingPolicy, outline: &Outline<'_>, is_complete: bool) -> 
         program.compile_extra(formula);
     }
     program
+}
+
+/// Returns the assignments that are combined with every item of another group. A draft beside such an assignment changes
+/// that only if their group has a partner.
+fn repeated(complete: &Program, published: &Program) -> Vec<String> {
+    let group = |index: usize| complete.catalog.assignments[index].group;
+    let is_paired = |own: usize| complete.pairs.partners.iter().any(|(a, b)| group(*a) == own || group(*b) == own);
+    let lone = published.pairs.repeated.iter().map(|index| &published.catalog.assignments[*index]);
+    let all = complete.pairs.repeated.iter().map(|index| &complete.catalog.assignments[*index]);
+    let ids: BTreeSet<&String> = all.chain(lone.filter(|it| !is_paired(it.group))).map(|it| &it.id).collect();
+    ids.into_iter().cloned().collect()
 }
 
 fn pairs(program: &Program) -> Vec<BoundPair> {

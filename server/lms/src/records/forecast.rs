@@ -4,8 +4,6 @@ use std::collections::BTreeMap;
 
 use lectern_grading::late_quote;
 use lectern_grading::results::OpenWork;
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
-use lectern_proto::v1;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
@@ -13,10 +11,8 @@ use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, late_rules, late_terms, lateness};
-use crate::store::refusal::{Result, refuse};
-use crate::store::validate;
-use crate::store::words::because;
+use crate::records::{anonymous, dates, effective_attempt, late_rules, late_terms, lateness};
+use crate::store::refusal::Result;
 
 /// Prices a student's work on the assignments at `indexes` in the ledger. Overdue work counts as if it were submitted
 /// now, in that order.
@@ -89,62 +85,4 @@ pub(crate) fn open_work(
 /// Returns true if the staff scored the work without a submission, so that none is expected.
 fn is_done_on_paper(cell: Cell) -> bool {
     cell.attempts == 0 && cell.posted && !cell.missing && cell.score > Some(0)
-}
-
-/// Returns the totals that the calling student would have with some other scores. Excused work stays excused.
-/// `try_grade` returns what would be stored if a grader entered a grade.
-pub(crate) fn what_if(
-    view: &View<'_>,
-    access: &CourseAccess,
-    ledger: &mut Ledger,
-    scores: &[v1::WhatIfScore],
-    try_grade: impl Fn(&AssignmentRecord, GradeRecord) -> Result<Option<GradeRecord>>,
-) -> Result<v1::GradeProjection> {
-    let user_id = view.actor.user_id();
-    let row = ledger.row(view.store, &access.course.course_id, user_id)?;
-    let mut marks = ledger.marks(&row, true);
-    let mut entered = BTreeMap::new();
-    let scores: BTreeMap<&String, Option<i64>> = scores.iter().map(|it| (&it.assignment_slug, it.score)).collect();
-    for (slug, score) in scores {
-        let found = ledger.assignments.iter().position(|it| it.slug == *slug && !row.cell(it.number).context.not_shown);
-        let Some(index) = found else { return refuse(because::no_assignment_for_you(slug, &access.course.slug)) };
-        marks[index].score = None;
-        marks[index].done = row.cell(ledger.assignments[index].number).attempts > 0;
-        if let Some(score) = score.filter(|_| !marks[index].excused) {
-            validate::points("score", score)?;
-            entered.insert(index, score);
-        }
-    }
-    let mut after_deductions = Vec::new();
-    for work in open_work(view, access, ledger, user_id, &entered.keys().copied().collect::<Vec<_>>())? {
-        let assignment = &ledger.assignments[work.index];
-        let score = entered[&work.index];
-        let mark = &mut marks[work.index];
-        *mark = work.mark(score, points_possible(assignment));
-        // The late rule alone doesn't give the deduction of a frozen grade, or of the average of several attempts.
-        let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
-        let counted = effective_attempt::attempt(view.store, &assignment.assignment_id, user_id)?;
-        if let Some(posted) = posted.filter(|it| it.points_possible.is_some() && counted > 0) {
-            let typed = GradeRecord {
-                entered_score: score,
-                attempt: counted,
-                late_waived: posted.late_waived && posted.attempt == counted,
-                grader_user_id: user_id.into(),
-                automatic: false,
-                ..posted
-            };
-            mark.score = try_grade(assignment, typed)?.as_ref().map(grade::score);
-        }
-        if mark.score != Some(score) {
-            after_deductions.push(v1::WhatIfScore { assignment_slug: assignment.slug.clone(), score: mark.score });
-        }
-    }
-    let totals = ledger.totals(&marks);
-    let dropped = ledger.assignments.iter().zip(&totals.dropped).filter(|(_, dropped)| **dropped);
-    Ok(v1::GradeProjection {
-        total: Some(ledger.total(&totals, final_grade::visible(view.store, access, user_id)?)),
-        group_totals: ledger.group_totals(&totals),
-        dropped: dropped.map(|(assignment, _)| assignment.slug.clone()).collect(),
-        after_deductions,
-    })
 }

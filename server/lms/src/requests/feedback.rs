@@ -16,7 +16,7 @@ use crate::requests::{grades, uploads};
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
 use crate::rules::{preview, settle, stored_files, team_files};
-use crate::store::keys::key1;
+use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Failure, Refusal, Result, bad_row, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::because;
@@ -37,10 +37,22 @@ pub(crate) fn give_feedback(
     apply_feedback(tx, request, FileState::Uploaded)
 }
 
-/// Returns the response that `give_feedback` would give, without saving anything.
+/// Returns the response that `give_feedback` would give, and its effects on other work, without saving anything.
 pub fn preview_feedback(view: &View<'_>, request: &v1::PreviewFeedbackRequest) -> Result<v1::GiveFeedbackResponse> {
     let given = request.feedback.clone().unwrap_or_default();
-    preview::run(view, |tx| apply_feedback(tx, &given, FileState::OnlyDeclared))
+    preview::run(view, |tx| {
+        let mut response = apply_feedback(tx, &given, FileState::OnlyDeclared)?;
+        let access = tx.course(&given.course, Role::Staff)?;
+        let assignment = grade::gradable_assignment(tx.store, &access, &given.assignment)?;
+        // The name beside another assignment's score would tell whose anonymous work has changed.
+        if !anonymous::is_active(&assignment) {
+            preview::recalculate(tx)?;
+            let students = response.changes.iter().filter_map(|change| change.student.as_ref());
+            let listed = students.map(|student| key2(&assignment.assignment_id, &student.user_id)).collect();
+            response.other_changes = preview::other_changes(view, tx, &access, listed)?;
+        }
+        Ok(response)
+    })
 }
 
 fn apply_feedback(
@@ -70,7 +82,10 @@ fn apply_feedback(
             Err(failure @ Failure::Store(_)) => return Err(failure),
         }
     }
-    if problems.is_empty() { Ok(v1::GiveFeedbackResponse { changes }) } else { Err(bad_rows_refusal(problems).into()) }
+    if !problems.is_empty() {
+        return Err(bad_rows_refusal(problems).into());
+    }
+    Ok(v1::GiveFeedbackResponse { changes, other_changes: Vec::new() })
 }
 
 fn bad_rows_refusal(problems: Vec<RowProblem>) -> Refusal {

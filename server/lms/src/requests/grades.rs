@@ -25,12 +25,9 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
-use crate::records::{
-    anonymous, dates, effective_attempt, final_grade, forecast, grade, group, late_terms, late_work, lateness,
-};
-use crate::rules::late_cost;
-use crate::rules::settle;
+use crate::records::{anonymous, dates, effective_attempt, final_grade, grade, group, late_terms, late_work, lateness};
 use crate::rules::team_grades::TeamGrade;
+use crate::rules::{late_cost, settle, what_if};
 use crate::store::hex::to_hex;
 use crate::store::keys::key1;
 use crate::store::paging::{self, PageRequest};
@@ -111,10 +108,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
     }
     response.not_assigned = not_assigned(view, &access, &ledger)?;
     if !request.what_if.is_empty() {
-        response.projection =
-            Some(forecast::what_if(view, &access, &mut ledger, &request.what_if, |assignment, typed| {
-                settle::derived(view, &access.course, assignment, typed, settle::Cause::Grader)
-            })?);
+        response.projection = Some(what_if::project(view, &access, &mut ledger, &request.what_if)?);
     }
     response.groups =
         group::without_unpublished(ledger.groups, &assignment::only_visible(view.store, &access, ledger.assignments)?);

@@ -39,3 +39,4 @@ pub(crate) mod team_work;
 pub(crate) mod unknown_fields;
 pub(crate) mod usage;
 pub(crate) mod what_counts;
+pub(crate) mod what_if;

@@ -1,10 +1,18 @@
 //! Previews a command by running it on a temporary overlay that is then discarded. The preview therefore can't differ
 //! from the real command.
 
+use lectern_proto::v1::GradeChange;
+
+use crate::access::actor::CourseAccess;
 use crate::access::context::{Context, Tx, View};
+use crate::records::{anonymous, grade};
+use crate::rules::settle::batches;
 use crate::store::ids::IdSource;
+use crate::store::keys::ID_BYTES;
 use crate::store::overlay::Overlay;
 use crate::store::refusal::Result;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
 /// The seed for ids generated in a preview. These ids are never stored.
 const SEED: &str = "00000000000000000000000000";
@@ -30,4 +38,48 @@ pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> R
         recalculations: Vec::new(),
         store: &mut tables,
     })
+}
+
+/// Runs the recalculations that the previewed command has queued, without consent.
+pub(crate) fn recalculate(tx: &mut Tx<'_, '_>) -> Result<()> {
+    for job in batches::take(tx, false)? {
+        let students = batches::next_students(&*tx.store, &job.course_id, &job.user_ids, "", usize::MAX)?;
+        batches::settle_students(tx, &job, &students, usize::MAX)?;
+    }
+    Ok(())
+}
+
+/// Returns the scores that the previewed command has changed, apart from the grades whose keys are in `listed`. Omits
+/// anonymous work, and students whom the caller may not see.
+pub(crate) fn other_changes(
+    view: &View<'_>,
+    tx: &Tx<'_, '_>,
+    access: &CourseAccess,
+    mut listed: Vec<Vec<u8>>,
+) -> Result<Vec<GradeChange>> {
+    listed.sort();
+    let mut changes = Vec::new();
+    for (key, _) in tx.store.changes(Table::Grades, &[], None, Order::Ascending) {
+        if listed.binary_search(&key.to_vec()).is_ok() {
+            continue;
+        }
+        let ids = String::from_utf8_lossy(key);
+        let (assignment_id, user_id) = ids.split_at(ID_BYTES);
+        let Some(assignment) = lookup::assignment(view.store, &access.course.course_id, assignment_id)? else {
+            continue;
+        };
+        let before = score(view.store, key)?;
+        let after = score(&*tx.store, key)?;
+        if before != after && !anonymous::is_active(&assignment) && access.sees_user(view.store, user_id)? {
+            let student = Some(lookup::person(view.store, user_id)?);
+            let assignment_slug = assignment.slug;
+            changes.push(GradeChange { student, assignment_slug, before, after, ..GradeChange::default() });
+        }
+    }
+    Ok(changes)
+}
+
+/// Returns the score of the grade with this key.
+pub(crate) fn score(store: &dyn Store, key: &[u8]) -> StoreResult<Option<i64>> {
+    Ok(store.record(tables::Grades, key)?.as_ref().map(grade::score))
 }

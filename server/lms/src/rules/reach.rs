@@ -15,7 +15,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::records::{assignment, audience, team};
+use crate::records::{assignment, audience, policy, team};
 use crate::store::keys::{ID_BYTES, key2};
 use crate::store::overlay::Layer;
 use crate::store::refusal::{Failure, Result, refuse};
@@ -236,6 +236,28 @@ impl Permit {
             let assignment = store.record(tables::Assignments, &key2(course_id, &id))?.unwrap_or_default();
             if !is_within_sections(store, staff, &assignment)? {
                 return refuse(because::beyond_your_sections(&assignment.slug));
+            }
+        }
+        self.check_formulas(tx, course_id, changes)
+    }
+
+    /// Refuses to add, publish, move or remove an assignment that a formula names or weights by its position. Every
+    /// section's course grade depends on such an assignment.
+    fn check_formulas(&self, tx: &Tx<'_, '_>, course_id: &str, changes: &[Change<'_>]) -> Result<()> {
+        let Some(bindings) = policy::read(&*tx.store, course_id)?.bindings else { return Ok(()) };
+        let state =
+            |it: &AssignmentRecord| (it.deleted, assignment::is_published(it), assignment::group_id(it).to_owned());
+        let has_place = |it: &AssignmentRecord| {
+            bindings.names.iter().any(|name| name.id == it.assignment_id)
+                || bindings.places.iter().any(|places| places.group_id == assignment::group_id(it))
+        };
+        for change in changes.iter().filter(|change| change.table == Table::Assignments) {
+            let before: AssignmentRecord =
+                self.before(tx, change)?.map_or(Ok(AssignmentRecord::default()), |row| decode(change.table, &row))?;
+            let after: AssignmentRecord =
+                change.after.map_or(Ok(AssignmentRecord::default()), |row| decode(change.table, row))?;
+            if state(&before) != state(&after) && (has_place(&before) || has_place(&after)) {
+                return refuse(because::in_shared_formula(&after.slug));
             }
         }
         Ok(())

@@ -73,9 +73,6 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
                 && other.sections != own.sections
                 && [own, other].iter().all(|it| !it.sections.is_empty())
         });
-        if judge.except(is_made_up, "work that is made up in another section is replaced instead of credited") {
-            continue;
-        }
         let mut settings =
             client::extension(&term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
         settings.excused = true;
@@ -85,7 +82,10 @@ fn excuse(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let keeps_percent = full.last < Some(10_000) || excused.last.is_none_or(|it| it >= 10_000);
         let keeps_letter =
             !BEST.contains(&&*full.letters[1]) || full.letters[1] == excused.letters[1] || excused.last.is_none();
-        judge.expect(is_reported || (keeps_percent && keeps_letter), &kind, (assignment, user, &full, &excused));
+        let holds = is_reported
+            || (keeps_percent && keeps_letter)
+            || judge.except(is_made_up, "work that is made up in another section is replaced instead of credited");
+        judge.expect(holds, &kind, (assignment, user, &full, &excused));
     }
     Some(())
 }

@@ -267,13 +267,18 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         (scale(start) == scale(&event.after)).then_some(())?;
     }
     // Both orders are played at one instant, so that the submission times are equal.
-    let one = start.after_step(first)?.after_step(second)?.thawed()?;
-    let other = start.after_step(second)?.after_step(first)?.thawed()?;
+    let halfway = [start.after_step(first)?, start.after_step(second)?];
+    let one = halfway[0].after_step(second)?.thawed()?;
+    let other = halfway[1].after_step(first)?.thawed()?;
     let submits = names.iter().any(|it| it.starts_with("submit"));
     for step in [first, second] {
         if let Some((assignment, user)) = step.assignment().zip(step.students().pop()) {
             let mut team = one.teammates(user).into_iter().map(|user| Cell { assignment, user });
-            (!team.any(|cell| has_other_facts(judge, [&one, &other], cell, submits))).then_some(())?;
+            let has_other = |cell| {
+                let switches = halfway.iter().any(|term| client::counted(term, cell) != client::counted(start, cell));
+                has_other_facts(judge, [&one, &other], cell, submits, switches)
+            };
+            (!team.any(has_other)).then_some(())?;
         }
     }
     let replaces_typed = one.differences(&other).iter().filter_map(|it| it.old.zip(it.new)).any(|(old, new)| {
@@ -289,8 +294,9 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// Returns true if the order of two steps decided what was submitted or graded.
-fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, submits: bool) -> bool {
+/// Returns true if the order of two steps decided what was submitted or graded. `switches` says whether one of them
+/// makes another attempt count.
+fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, submits: bool, switches: bool) -> bool {
     let is_held = |term: &Term| {
         let choice = term.records_of::<CountedRecord>(lectern_lms::Table::Counted, cell).pop();
         choice.is_some_and(|it| it.chosen_by() == v1::ChosenBy::Posting)
@@ -323,7 +329,7 @@ fn has_other_facts(judge: &mut Judge<'_>, [one, other]: [&Term; 2], cell: Cell, 
     ) || judge.except(
         is_held(one) != is_held(other),
         "once a grade is posted, a new attempt counts only if the staff enter or choose it",
-    ) || judge.except(seen(one) != seen(other), "a grader scores the attempt that counted at the time")
+    ) || judge.except(switches && seen(one) != seen(other), "a grader scores the attempt that counted at the time")
         || judge.except(
             submits
                 && one.attempts(cell).iter().all(|it| it.late)
@@ -361,14 +367,13 @@ fn averaged_quiz(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Cell { assignment, user } = cell;
     let mut settings = read!(event.after, INSTRUCTOR, get_quiz { assignment })?.quiz?.settings?;
     settings.set_keep(v1::KeepScore::Average);
-    let term = event.after.with(command!(SetQuiz { assignment, settings, lower: true }))?;
+    let term = event.after.with(command!(SetQuiz { assignment, settings, lower: true }))?.thawed()?;
     let term = term.with(client::edit(&term, assignment, true, |it| {
         it.due_at_ms = Some(term.now_ms + DAY_MS);
         it.lock_at_ms = Some(term.now_ms + 20 * DAY_MS);
     })?)?;
     let attempts = term.attempts(cell);
-    let first =
-        term.grade(cell).filter(|it| it.origin == Origin::Automatic && !it.frozen && matches!(&attempts[..], [_]))?;
+    let first = term.grade(cell).filter(|it| it.origin == Origin::Automatic && matches!(&attempts[..], [_]))?;
     let late = term
         .later(10 * DAY_MS)
         .after(user, command!(StartQuizAttempt { assignment }))?

@@ -112,12 +112,12 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
         Some((marks, marking.adjustment))
     };
     let is_same_rubric = old.origin == Origin::Rubric && new.is_some_and(|new| new.attempt == old.attempt);
-    // Removing the last unscored criterion completes what a person gave another attempt.
     let is_regraded = cause == "set_rubric"
         && new.is_some_and(|new| new.attempt != old.attempt)
         && terms[1].records_of::<GradeRecord>(Table::Grades, cell).iter().any(|it| !it.grader_user_id.is_empty());
     let holds = new.is_some_and(|new| new.entered == old.entered)
-        || is_regraded
+        || judge
+            .except(is_regraded, "removing the last unscored criterion completes what a person gave a later attempt")
         || judge.except(
             is_same_rubric && (cause == "set_rubric" || by_people(terms[0]) == by_people(terms[1])),
             "a rubric's total follows an edited rubric, and the criteria that only the tests scored",

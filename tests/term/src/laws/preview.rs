@@ -129,14 +129,16 @@ fn bulk_change(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
 
 fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let Body::GiveFeedback(request) = &event.sent else { return None };
-    let rows = event
+    let preview = event
         .before
         .read(event.step.who, handlers::preview_feedback, |it| it.feedback = Some(request.clone()))
-        .unwrap_or_default()
-        .changes;
-    let listed = rows.iter().filter_map(|row| {
+        .unwrap_or_default();
+    let named = preview.changes.iter().filter_map(|row| {
         Some((find(event, &request.assignment, row.student.as_ref())?, row.after.as_ref().map(|it| it.score)))
     });
+    let others = preview.other_changes.iter();
+    let listed = named
+        .chain(others.filter_map(|row| Some((find(event, &row.assignment_slug, row.student.as_ref())?, row.after))));
     compare_rows(event, judge, &listed.collect::<Vec<_>>());
     Some(())
 }
@@ -147,11 +149,11 @@ fn compare_rows(event: &Event<'_>, judge: &mut Judge<'_>, listed: &[(Cell, Optio
         let actual = event.after.grade(*cell);
         judge.expect(*score == actual.map(|it| it.score), &format!("{route}, listed score"), (cell, score, actual));
     }
+    let is_anonymous = |change: &Difference| event.after.is_anonymous(change.cell.assignment);
     for change in effects(event).into_iter().filter(Difference::changes_score) {
         let is_shown = listed.iter().any(|(cell, _)| *cell == change.cell)
             || is_beyond_sight(event, judge, change.cell)
-            || judge
-                .except(event.after.is_anonymous(change.cell.assignment), "anonymous work appears only in the counts");
+            || judge.except(is_anonymous(&change), "anonymous work appears only in the counts");
         judge.expect(is_shown, &format!("{route}, unlisted score"), change);
     }
 }

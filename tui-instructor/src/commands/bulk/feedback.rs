@@ -37,9 +37,9 @@ pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
         previewed => previewed?,
     };
     if args.preview {
-        return show(&[previewed, untouched].concat(), true, session);
+        return show(&[previewed.changes, untouched].concat(), &previewed.other_changes, true, session);
     }
-    let saved = save(&args, edited, previewed, session).await?;
+    let saved = save(&args, edited, previewed.changes, session).await?;
     if let Some(folder) = &mut folder {
         // Record the state of unchanged feedback too. An interrupted upload may have saved that feedback on the server
         // without recording it in the folder.
@@ -52,7 +52,7 @@ pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
         }
     }
     let saved: Vec<v1::FeedbackChange> = saved.into_iter().map(|(_, change)| change).collect();
-    show(&[saved, untouched].concat(), false, session)
+    show(&[saved, untouched].concat(), &previewed.other_changes, false, session)
 }
 
 fn request(args: &UploadFeedbackArgs, students: Vec<v1::StudentFeedback>) -> v1::GiveFeedbackRequest {
@@ -95,19 +95,20 @@ async fn preview(
     args: &UploadFeedbackArgs,
     edited: &[EditedFeedback],
     session: &Session,
-) -> Result<Vec<v1::FeedbackChange>> {
+) -> Result<v1::GiveFeedbackResponse> {
     let rows: Vec<v1::StudentFeedback> = edited.iter().map(|edited| edited.row.clone()).collect();
-    let (mut changes, mut problems) = (Vec::new(), Vec::new());
+    let mut previewed = v1::GiveFeedbackResponse::default();
+    let mut problems = Vec::new();
     for batch in split_into_batches(rows, |row| (row.feedback.as_ref().map_or(0, String::len), false)) {
         let preview_request = v1::PreviewFeedbackRequest { feedback: Some(request(args, batch)) };
         match session.call(preview_request).await {
-            Ok(response) => changes.extend(response.changes),
+            Ok(response) => append(&mut previewed, response),
             Err(Error::Refused { rows, .. }) if !rows.is_empty() => problems.extend(rows),
             Err(error) => return Err(error),
         }
     }
     if problems.is_empty() {
-        return Ok(changes);
+        return Ok(previewed);
     }
     let count = text::count(problems.len(), "student", "students");
     Err(Error::Refused {
@@ -125,12 +126,12 @@ async fn preview_each(
     args: &UploadFeedbackArgs,
     edited: &mut Vec<EditedFeedback>,
     session: &Session,
-) -> Result<Vec<v1::FeedbackChange>> {
-    let mut changes = Vec::new();
+) -> Result<v1::GiveFeedbackResponse> {
+    let mut previewed = v1::GiveFeedbackResponse::default();
     for student in std::mem::take(edited) {
         match preview(args, std::slice::from_ref(&student), session).await {
-            Ok(change) => {
-                changes.extend(change);
+            Ok(response) => {
+                append(&mut previewed, response);
                 edited.push(student);
             }
             Err(Error::Refused { rows, .. }) if !rows.is_empty() => {
@@ -139,7 +140,12 @@ async fn preview_each(
             Err(error) => return Err(error),
         }
     }
-    Ok(changes)
+    Ok(previewed)
+}
+
+fn append(all: &mut v1::GiveFeedbackResponse, more: v1::GiveFeedbackResponse) {
+    all.changes.extend(more.changes);
+    all.other_changes.extend(more.other_changes);
 }
 
 /// Saves the feedback that the preview reported as changed. Returns each student's outcome, paired with that student's
@@ -177,11 +183,15 @@ async fn save(
     Ok(changes)
 }
 
-/// Prints the changes, either as a preview or as saved.
-fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Result<()> {
+/// Prints the changes, either as a preview or as saved. `others` are the scores that gain or lose late days.
+fn show(changes: &[v1::FeedbackChange], others: &[v1::GradeChange], preview: bool, session: &Session) -> Result<()> {
     let mut changes: Vec<&v1::FeedbackChange> = changes.iter().collect();
     changes.sort_by_cached_key(|change| change.student.clone().unwrap_or_default().username);
-    let value = json!({"preview": preview, "changes": changes.iter().map(|change| to_json(change)).collect::<Value>()});
+    let value = json!({
+        "preview": preview,
+        "changes": changes.iter().map(|change| to_json(change)).collect::<Value>(),
+        "other_changes": others.iter().map(other_to_json).collect::<Value>(),
+    });
     session.show(value, || {
         let differing: Vec<&&v1::FeedbackChange> = changes.iter().filter(|change| change.changed).collect();
         let (count, same) = (differing.len(), changes.len() - differing.len());
@@ -205,7 +215,22 @@ fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Res
         });
         let table = text::table(&["student", "score", "", "feedback", "files"], rows, "");
         let head = if preview { "Nothing was saved yet. To save:" } else { "Saved:" };
-        format!("{table}\n\n{head} {}; {same} unchanged.", text::count(count, "student", "students"))
+        let others: String = others.iter().map(describe_other).collect();
+        format!("{table}\n\n{others}{head} {}; {same} unchanged.", text::count(count, "student", "students"))
+    })
+}
+
+/// Returns a line about other work that gains or loses late days.
+fn describe_other(change: &v1::GradeChange) -> String {
+    let username = change.student.as_ref().map_or("", |student| &student.username);
+    let [before, after] = [change.before, change.after].map(|score| score.map_or_else(|| "–".into(), text::points));
+    format!("Late days move, so {username}'s score for {} changes too: {before} → {after}.\n", change.assignment_slug)
+}
+
+fn other_to_json(change: &v1::GradeChange) -> Value {
+    json!({
+        "student": json::person(change.student.as_ref()), "assignment": change.assignment_slug,
+        "before": change.before.map(text::points), "after": change.after.map(text::points),
     })
 }
 
@@ -251,6 +276,18 @@ mod tests {
         );
         assert_eq!(remarks(Some(&grade(0, 0)), &grade(1, 0)), "");
         assert_eq!(remarks(None, &grade(1, 0)), "");
+    }
+
+    #[test]
+    fn other_work_is_named_with_both_scores() {
+        let change = v1::GradeChange {
+            student: Some(v1::PersonRef { username: "cy".into(), ..v1::PersonRef::default() }),
+            assignment_slug: "hw2".into(),
+            before: Some(90 * POINT),
+            after: Some(100 * POINT),
+            ..v1::GradeChange::default()
+        };
+        assert_eq!(describe_other(&change), "Late days move, so cy's score for hw2 changes too: 90 → 100.\n");
     }
 
     #[test]

@@ -1,12 +1,12 @@
 //! Updates a student's grade when a rerun is applied or undone.
 //!
-//! The earlier result normally gives the earlier grade again. A frozen grade doesn't follow from its result, so it is
-//! saved.
+//! The earlier result normally gives the earlier grade again. A grade doesn't follow from that result if it is frozen
+//! or for another attempt, so it is then saved.
 
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
 
 use crate::access::context::Tx;
-use crate::records::grade;
+use crate::records::{effective_attempt, grade};
 use crate::rules::checks::scores::{self, Occasion};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
@@ -14,7 +14,7 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{levels, lookup};
 
-/// Grades the rerun's result. Returns the grade that it replaced, if that was frozen.
+/// Grades the rerun's result. Returns the grade that it replaced, if that must be saved.
 pub(super) fn apply(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -22,11 +22,13 @@ pub(super) fn apply(
     user_id: &str,
 ) -> Result<Option<BulkGradeRecord>> {
     let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
-    let frozen = before.filter(|it| it.frozen.is_some() && tx.context.feature_level >= levels::SCORE_CAUSES);
-    let saved = saved_grades::save(tx, frozen.as_ref())?;
+    let counted = effective_attempt::attempt(&*tx.store, &assignment.assignment_id, user_id)?;
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    let before = before.filter(|it| has_causes && (it.frozen.is_some() || it.attempt != counted));
+    let saved = saved_grades::save(tx, before.as_ref())?;
     scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun)?;
     let after = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
-    let is_replaced = frozen.is_some() && frozen != after;
+    let is_replaced = before.is_some() && before != after;
     Ok(is_replaced.then(|| BulkGradeRecord { revision: after.map_or(0, |it| it.revision), ..saved }))
 }
 
@@ -40,18 +42,18 @@ pub(super) fn undo(
 ) -> Result<()> {
     let current = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
     let saved = saved.filter(|saved| saved_grades::is_untouched(saved, current.as_ref()));
-    let Some(BulkGradeRecord { before: Some(frozen), late_days, .. }) = saved else {
+    let Some(BulkGradeRecord { before: Some(before), late_days, .. }) = saved else {
         return scores::update_grade(tx, course, assignment, user_id, Occasion::Rerun);
     };
-    let frozen = GradeRecord {
+    let before = GradeRecord {
         revision: grade::next_revision(&*tx.store, &assignment.assignment_id, user_id, current.as_ref())?,
         graded_at_ms: tx.now_ms(),
         given_revision: None,
         // If the rerun removed the grade, its files are gone.
         feedback_file_ids: Vec::new(),
-        ..frozen
+        ..before
     };
-    let restored = saved_grades::with_current_details(frozen, current.as_ref());
+    let restored = saved_grades::with_current_details(before, current.as_ref());
     settle::put_grade(tx, assignment, current.as_ref(), &restored, Cause::Undo)?;
     saved_grades::restore_late_days(tx, assignment, &restored, late_days)?;
     let student = lookup::person(&*tx.store, user_id)?;

@@ -135,7 +135,7 @@ fn update_attempt(
     }
     let Some((check_id, mut rerun)) = switched(tx, entry, before)? else { return Ok(()) };
     switch_check(tx, &assignment.assignment_id, &before.check_id, &check_id)?;
-    let saved = rerun.frozen_grade.take();
+    let saved = rerun.saved_grade.take();
     let key = key3(&assignment.assignment_id, user_id, attempt);
     let mut row = CheckedAttemptRecord { check_id, rerun: Some(rerun.clone()), ..before.clone() };
     tx.put(tables::CheckedAttempts, key.clone(), &row);
@@ -153,7 +153,7 @@ fn update_attempt(
         return rerun_grades::undo(tx, course, assignment, user_id, saved);
     }
     if let Some(saved) = rerun_grades::apply(tx, course, assignment, user_id)? {
-        row.rerun = Some(AttemptRerunRecord { frozen_grade: Some(saved), ..rerun });
+        row.rerun = Some(AttemptRerunRecord { saved_grade: Some(saved), ..rerun });
         tx.put(tables::CheckedAttempts, key, &row);
     }
     Ok(())

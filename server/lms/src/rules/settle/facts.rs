@@ -385,8 +385,14 @@ impl<'a> Facts<'a> {
         if work.points_for_submitting {
             return Ok(());
         }
-        if let Some(next) = unscored.into_iter().find(|number| keep != KeepScore::Latest || *number == last) {
-            let earlier = self
+        let selection = match keep {
+            KeepScore::Latest => Selection::Last,
+            KeepScore::Average if rules.has_causes => Selection::Mean,
+            KeepScore::Average => Selection::MeanAsLast,
+            KeepScore::Highest | KeepScore::Unspecified => Selection::FirstBest,
+        };
+        if let Some(&next) = unscored.iter().find(|number| keep != KeepScore::Latest || **number == last) {
+            let stored = self
                 .record()
                 .filter(|grade| Origin::of(grade) == Origin::Attempt && !never_scored.contains(&grade.attempt))
                 .map(|grade| Given {
@@ -395,18 +401,17 @@ impl<'a> Facts<'a> {
                     raw: Raw::Points(grade.entered_score),
                     waived: grade.late_waived,
                 });
+            let is_scored = |it: &&Attempt| it.number < next && it.result.is_some() && !unscored.contains(&it.number);
+            let attempts = work.attempts.iter().filter(is_scored).copied().collect();
+            let scored = Work { attempts, selection, results: Some(Source::Quiz), given: None, ..work.clone() };
+            let earlier = if rules.has_causes { score_so_far(scored, stored) } else { stored };
             (work.selection, work.given) = (Selection::Chosen(next), work.given.or(earlier));
             self.awaits_answers = true;
             return Ok(());
         }
         work.results = Some(Source::Quiz);
         work.given = work.given.filter(|_| !replace_person);
-        work.selection = match keep {
-            KeepScore::Latest => Selection::Last,
-            KeepScore::Average if rules.has_causes => Selection::Mean,
-            KeepScore::Average => Selection::MeanAsLast,
-            KeepScore::Highest | KeepScore::Unspecified => Selection::FirstBest,
-        };
+        work.selection = selection;
         Ok(())
     }
 
@@ -436,4 +441,20 @@ impl<'a> Facts<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns a quiz's score from the `scored` attempts before the one that waits for a person. The `stored` score stays if
+/// its attempt is not among them, for example because it was reopened.
+fn score_so_far(mut scored: Work, stored: Option<Given>) -> Option<Given> {
+    if let Some(stored) = stored {
+        if scored.attempts.iter().all(|it| it.number != stored.attempt) {
+            return Some(stored);
+        }
+        // The best attempt depends on the late days that it had, and the waiting attempt now decides those.
+        if scored.selection == Selection::FirstBest {
+            scored.selection = Selection::Chosen(stored.attempt);
+        }
+    }
+    let Score { source, attempt, entered, waived, .. } = derive::derive(&[scored], &Bank::new())[0].score?;
+    Some(Given { source, attempt, raw: Raw::Points(entered), waived })
 }

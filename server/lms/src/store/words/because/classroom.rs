@@ -8,6 +8,7 @@ refusals! {
         "delete the announcement first";
     not_your_section(section) WrongRole: "you are not a teaching assistant of the section `{section}`";
     beyond_your_sections(slug) WrongRole: "`{slug}` is also for students outside your sections", "ask an instructor";
+    in_shared_formula(slug) WrongRole: "`{slug}` has a place in a formula for the whole class", "ask an instructor";
     beyond_reach() WrongRole: "this would change coursework that you may not change", "ask an instructor";
     room_needs_section() InvalidArgument: "you assist in several sections", "name the one that meets";
     no_attendance_for(slug) WrongType: "`{slug}` is a quiz, has a rubric or is graded anonymously",
