@@ -270,6 +270,7 @@ fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &
         return;
     }
     client.nodes().forget_leader(&node.address);
+    client.nodes().forget_reader(&node.address);
     // Once every node has failed, start a new round.
     if state.avoid.len() + 1 >= client.nodes().addresses().len() {
         state.avoid.clear();

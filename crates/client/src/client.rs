@@ -12,13 +12,14 @@ use tokio::sync::watch;
 
 use crate::call;
 use crate::nodes::{Node, Nodes};
-use crate::watch::{EventStream, StatusStream};
+use crate::watch::{EventStream, Placement, StatusStream};
 use crate::{ClientError, ClientOptions, Issuer, Link, Secret};
 
 /// A connection to a cluster, through any of its nodes.
 ///
-/// Writes go to the leader if it is known. Reads go to the node that responded most recently. During failures and
-/// elections, a call is retried with the same idempotency key until [`ClientOptions::call_deadline`] has passed.
+/// Writes go to the leader if it is known. Reads go to the node that responded most recently, unless
+/// [`Client::watch_and_spread`] has chosen one. During failures and elections, a call is retried with the same
+/// idempotency key until [`ClientOptions::call_deadline`] has passed.
 #[derive(Clone)]
 pub struct Client {
     shared: Arc<Shared>,
@@ -102,13 +103,22 @@ impl Client {
     ///
     /// The stream reconnects automatically, and only ends if the cluster refuses the request.
     pub fn watch(&self, after_index: u64, courses: Vec<String>) -> EventStream {
-        EventStream::start(self.clone(), after_index, courses)
+        EventStream::start(self.clone(), after_index, courses, Placement::Stay)
+    }
+
+    /// Streams the new events of all the account's courses, and moves the stream and this client's reads to a random
+    /// member. Programs that stay open use this, so that a class doesn't read from a single node.
+    ///
+    /// The move happens in the background, at the start and after each failure. Members that don't answer promptly are
+    /// skipped.
+    pub fn watch_and_spread(&self) -> EventStream {
+        EventStream::start(self.clone(), 0, Vec::new(), Placement::Spread)
     }
 
     /// Fetches the cluster status, trying each node in turn until one responds.
     pub async fn status(&self) -> Result<v1::GetStatusResponse, ClientError> {
         let mut last = None;
-        for node in self.shared.nodes.all() {
+        for node in self.shared.nodes.reader_first() {
             match self.status_at(&node).await {
                 Ok(status) => return Ok(status),
                 Err(error) => last = Some(error),

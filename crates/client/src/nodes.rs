@@ -1,6 +1,7 @@
 //! Tracks the cluster's known nodes, keeps a connection to each, and picks the node for the next call.
 
 use std::collections::BTreeMap;
+use std::hash::{BuildHasher as _, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -101,6 +102,8 @@ struct NodesState {
     /// The members' addresses, as last reported by a node that had a leader.
     members: Vec<String>,
     leader: Option<String>,
+    /// The node that serves an open program's watch, and therefore its reads.
+    reader: Option<String>,
     /// The index in `order` of the node that responded last.
     current: usize,
     /// True once any node has responded.
@@ -124,11 +127,12 @@ impl Nodes {
         };
         let mut state = NodesState {
             trust,
-            connector,
+            connector: connector.with_source(options.source_address),
             nodes: BTreeMap::new(),
             order: Vec::new(),
             members: Vec::new(),
             leader: None,
+            reader: None,
             current: 0,
             answered: false,
             last_discovery: None,
@@ -213,10 +217,30 @@ impl Nodes {
 
     /// Forgets the current leader if its address is `address`.
     pub(crate) fn forget_leader(&self, address: &str) {
+        self.state().leader.take_if(|leader| leader == address);
+    }
+
+    /// Sends reads to the node at `address`, whichever node responded last.
+    pub(crate) fn set_reader(&self, address: &str) {
         let mut state = self.state();
-        if state.leader.as_deref() == Some(address) {
-            state.leader = None;
+        // The client may have been redirected to another cluster.
+        if state.nodes.contains_key(address) {
+            state.reader = Some(address.into());
         }
+    }
+
+    /// Stops preferring the node at `address` for reads.
+    pub(crate) fn forget_reader(&self, address: &str) {
+        self.state().reader.take_if(|reader| reader == address);
+    }
+
+    /// Returns the members in random order.
+    pub(crate) fn shuffled_members(&self) -> Vec<Arc<Node>> {
+        let state = self.state();
+        let mut members: Vec<_> = state.members.iter().map(|address| state.nodes[address].clone()).collect();
+        let random = RandomState::new();
+        members.sort_by_key(|node| random.hash_one(&node.address));
+        members
     }
 
     pub(crate) fn leader(&self) -> Option<String> {
@@ -254,15 +278,15 @@ impl Nodes {
         }
     }
 
-    /// Picks the node for the next attempt. A write goes to the leader if it is known. In all other cases, nodes are
-    /// tried in order, starting with the one that responded most recently. A node in `avoid` is only picked if no other
-    /// node is left.
+    /// Picks the node for the next attempt. A write goes to the leader and a read to the reader, if there is one. In
+    /// all other cases, nodes are tried in order, starting with the one that responded most recently. A node in `avoid`
+    /// is only picked if no other node is left.
     pub(crate) fn pick(&self, write: bool, avoid: &[String]) -> Arc<Node> {
         let state = self.state();
         let usable = |address: &&String| !avoid.contains(address);
-        let leader = state.leader.as_ref().filter(|_| write).filter(usable);
+        let preferred = if write { &state.leader } else { &state.reader }.as_ref().filter(usable);
         let rotation = state.order.iter().cycle().skip(state.current).take(state.order.len());
-        let address = leader.or_else(|| rotation.clone().find(usable)).unwrap_or(&state.order[state.current]);
+        let address = preferred.or_else(|| rotation.clone().find(usable)).unwrap_or(&state.order[state.current]);
         state.nodes[address].clone()
     }
 
@@ -270,6 +294,14 @@ impl Nodes {
     pub(crate) fn all(&self) -> Vec<Arc<Node>> {
         let state = self.state();
         state.order.iter().map(|address| state.nodes[address].clone()).collect()
+    }
+
+    /// Returns all nodes, with the reader first.
+    pub(crate) fn reader_first(&self) -> Vec<Arc<Node>> {
+        let reader = self.state().reader.clone();
+        let mut nodes = self.all();
+        nodes.sort_by_key(|node| Some(&node.address) != reader.as_ref());
+        nodes
     }
 
     /// Returns how the client verifies the cluster's identity.
@@ -309,6 +341,18 @@ mod tests {
         nodes.set_leader("127.0.0.1:3", &options);
         nodes.record_response_from("127.0.0.1:2");
         assert_eq!(nodes.pick(true, &[]).address, "127.0.0.1:3");
+        assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:2");
+    }
+
+    #[test]
+    fn reader_keeps_reads_until_it_fails() {
+        let (nodes, _) = nodes();
+        nodes.set_reader("127.0.0.1:3");
+        nodes.record_response_from("127.0.0.1:2");
+        assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:3");
+        assert_eq!(nodes.pick(false, &["127.0.0.1:3".into()]).address, "127.0.0.1:2");
+        nodes.forget_reader("127.0.0.1:3");
+        nodes.set_reader("127.0.0.1:9");
         assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:2");
     }
 

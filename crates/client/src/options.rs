@@ -1,5 +1,6 @@
 //! Client options: addresses, credentials and timeouts.
 
+use std::net::IpAddr;
 use std::time::Duration;
 
 use lectern_tls::{OwnCertificate, Trust};
@@ -24,6 +25,8 @@ pub struct ClientOptions {
     pub token: Option<Secret>,
     /// The cluster that issued the token. The token is never sent to any other cluster.
     pub issuer: Issuer,
+    /// The local address to connect from. With `None`, the system picks one.
+    pub source_address: Option<IpAddr>,
     /// The timeout for connecting to a node.
     pub connect_timeout: Duration,
     /// The total timeout for a call, including retries. It should be long enough to outlast an election.
@@ -52,6 +55,7 @@ impl ClientOptions {
             gate_pass: None,
             token: None,
             issuer: Issuer::Current,
+            source_address: None,
             connect_timeout: Duration::from_secs(2),
             call_deadline: Duration::from_secs(30),
             first_contact_deadline: Duration::from_secs(5),

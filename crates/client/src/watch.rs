@@ -1,6 +1,7 @@
 //! Streams course events and cluster status. Both streams reconnect automatically.
 
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -36,6 +37,15 @@ pub enum WatchItem {
     },
 }
 
+/// Which node serves a stream.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Placement {
+    /// The first node that accepts it.
+    Stay,
+    /// A random member, which also gets the client's reads.
+    Spread,
+}
+
 /// A stream of change events. If the cluster refuses the watch, the stream yields an error and ends. That refusal is
 /// the only error that the stream yields.
 #[derive(Debug)]
@@ -44,7 +54,7 @@ pub struct EventStream {
 }
 
 impl EventStream {
-    pub(crate) fn start(client: Client, after_index: u64, courses: Vec<String>) -> Self {
+    pub(crate) fn start(client: Client, after_index: u64, courses: Vec<String>, placement: Placement) -> Self {
         let (sender, items) = mpsc::channel(CHANNEL_CAPACITY);
         tokio::spawn(async move {
             let subscription = EventSubscription {
@@ -52,6 +62,8 @@ impl EventStream {
                 epoch: 0,
                 courses,
                 needs_resync: false,
+                placement,
+                is_after_heartbeat: false,
                 sender: sender.clone(),
             };
             tokio::select! {
@@ -110,7 +122,7 @@ impl Stream for StatusStream {
 }
 
 /// A subscription to a server stream, which is reopened whenever it breaks.
-trait Subscription: Send {
+trait Subscription: Send + Sync {
     type Message: Send;
 
     /// Opens the stream on `node`.
@@ -122,6 +134,12 @@ trait Subscription: Send {
 
     /// Forwards a message to the reader. Returns false if the reader has been dropped.
     fn on_message(&mut self, message: Self::Message) -> impl Future<Output = bool> + Send;
+
+    /// Returns true if the stream spreads the load, and its node has just confirmed that it is up to date. Another node
+    /// can then take over without repeating or missing a message.
+    fn can_spread(&self) -> bool {
+        false
+    }
 
     /// Called when the stream breaks, before reconnecting.
     fn on_disconnect(&mut self);
@@ -140,12 +158,11 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
     let mut previous_node_was_busy = false;
     loop {
         client.discover();
-        let node = client.nodes().pick(false, &avoid);
+        let mut node = client.nodes().pick(false, &avoid);
         let mut delivered = false;
-        let status = match read_from(&client, &node, &mut subscription, &mut delivered).await {
-            Ok(()) => return,
-            Err(status) => status,
-        };
+        let ended = read_from(&client, &mut node, &mut subscription, &mut delivered).await;
+        client.nodes().forget_reader(&node.address);
+        let Err(status) = ended else { return };
         if classify_failure(&status) == FailureKind::Final {
             subscription.on_refusal(final_error(&status)).await;
             return;
@@ -170,29 +187,77 @@ async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) 
     }
 }
 
-/// Reads from `node` until the stream breaks. Returns `Ok` if the subscription's reader has been dropped.
+/// Reads from `node` until the stream breaks, and updates `node` if the stream moves. Returns `Ok` if the
+/// subscription's reader has been dropped.
 async fn read_from<F: Subscription>(
     client: &Client,
-    node: &Node,
+    node: &mut Arc<Node>,
     subscription: &mut F,
     delivered: &mut bool,
 ) -> Result<(), Status> {
     client.nodes().resolve(node, client.options().call_deadline).await;
     let open_timeout = client.options().connect_timeout + client.options().attempt_timeout;
-    let timed_out = |_| Status::unavailable(format!("{}: no answer in time", node.address));
-    let mut stream = tokio::time::timeout(open_timeout, subscription.open(client, node)).await.map_err(timed_out)??;
+    let mut stream = within(open_timeout, node, subscription.open(client, node)).await?;
     client.nodes().record_response_from(&node.address);
     let leader = client.leader();
     client.update_link(|link| link.up(&node.address, leader.as_deref()));
+    let mut has_chosen = false;
     loop {
-        let message = tokio::time::timeout(IDLE_TIMEOUT, stream.message()).await.map_err(timed_out)??;
+        let message = tokio::select! {
+            biased;
+            // A message cancels the move, which starts again after the next heartbeat.
+            message = within(IDLE_TIMEOUT, node, stream.message()) => message?,
+            moved = open_on_random_member(client, node, subscription), if !has_chosen && subscription.can_spread() => {
+                has_chosen = true;
+                if let Some(moved) = moved {
+                    (*node, stream) = moved;
+                }
+                client.nodes().set_reader(&node.address);
+                continue;
+            }
+        };
         let message =
             message.ok_or_else(|| Status::unavailable(format!("{}: the node ended the stream", node.address)))?;
         *delivered = true;
         if !subscription.on_message(message).await {
             return Ok(());
         }
+        // After a failed read, the node gets reads again once it has proved to be healthy.
+        if has_chosen && subscription.can_spread() {
+            client.nodes().set_reader(&node.address);
+        }
     }
+}
+
+/// Tries the members in random order, and returns the first that opens the stream. Returns `None` if `current` comes
+/// first, or if no member answers.
+async fn open_on_random_member<F: Subscription>(
+    client: &Client,
+    current: &Node,
+    subscription: &F,
+) -> Option<(Arc<Node>, Streaming<F::Message>)> {
+    if client.nodes().members().is_empty() {
+        client.status_of(&current.address).await.ok()?;
+    }
+    for member in client.nodes().shuffled_members() {
+        if member.address == current.address {
+            break;
+        }
+        client.nodes().resolve(&member, client.options().call_deadline).await;
+        // Opening a watch is a linearizable read, so a member that is cut off or far behind doesn't answer in time.
+        if within(client.options().connect_timeout, &member, connection(&member)).await.is_ok()
+            && let Ok(stream) =
+                within(client.options().attempt_timeout / 2, &member, subscription.open(client, &member)).await
+        {
+            return Some((member, stream));
+        }
+    }
+    None
+}
+
+async fn within<T>(limit: Duration, node: &Node, call: impl Future<Output = Result<T, Status>>) -> Result<T, Status> {
+    let timed_out = |_| Status::unavailable(format!("{}: no answer in time", node.address));
+    tokio::time::timeout(limit, call).await.map_err(timed_out)?
 }
 
 async fn connection(node: &Node) -> Result<(u64, Channel), Status> {
@@ -208,6 +273,9 @@ struct EventSubscription {
     courses: Vec<String>,
     /// True if the stream broke before it reported a log index, so there is no position to resume from.
     needs_resync: bool,
+    placement: Placement,
+    /// True if the last message was a heartbeat.
+    is_after_heartbeat: bool,
     sender: mpsc::Sender<Result<WatchItem, ClientError>>,
 }
 
@@ -228,6 +296,7 @@ impl Subscription for EventSubscription {
 
     async fn on_message(&mut self, event: v1::WatchEvent) -> bool {
         self.needs_resync = false;
+        self.is_after_heartbeat = event.kind() == v1::EventKind::Heartbeat;
         if event.epoch > 0 {
             self.epoch = event.epoch;
         }
@@ -247,7 +316,12 @@ impl Subscription for EventSubscription {
         self.sender.send(Ok(item)).await.is_ok()
     }
 
+    fn can_spread(&self) -> bool {
+        self.placement == Placement::Spread && self.is_after_heartbeat
+    }
+
     fn on_disconnect(&mut self) {
+        self.is_after_heartbeat = false;
         // Position 0 means "start from now", so reconnecting at that position would miss the events sent while
         // disconnected.
         self.needs_resync = self.position == 0;
@@ -294,8 +368,15 @@ mod tests {
     #[tokio::test]
     async fn resync_rewinds_watch_position() {
         let (sender, _items) = mpsc::channel(CHANNEL_CAPACITY);
-        let mut subscription =
-            EventSubscription { position: 0, epoch: 0, courses: Vec::new(), needs_resync: false, sender };
+        let mut subscription = EventSubscription {
+            position: 0,
+            epoch: 0,
+            courses: Vec::new(),
+            needs_resync: false,
+            placement: Placement::Stay,
+            is_after_heartbeat: false,
+            sender,
+        };
         let mut positions = Vec::new();
         for (epoch, index, kind) in [
             (1, 50, v1::EventKind::Heartbeat),

@@ -3,6 +3,7 @@
 
 mod calls;
 mod retries;
+mod spread;
 mod status_probe;
 mod support;
 mod transfers;

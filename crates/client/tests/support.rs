@@ -65,6 +65,8 @@ pub struct World {
     upload_consumed: bool,
     /// The submissions that `ListAttempts` returns. Tests set this to simulate submissions from other machines.
     pub attempts: Vec<v1::Submission>,
+    /// The ids of the files that `ReadFiles` returns.
+    pub small_files: Vec<String>,
     pub download: Vec<u8>,
     pub download_digest: Option<Vec<u8>>,
     /// The delay before the node responds to a download request.
@@ -83,6 +85,12 @@ pub struct World {
     pub watches_to_end: usize,
     /// How many of the next watch requests the node will refuse with `BUSY`.
     pub watches_to_refuse: usize,
+    /// True if each watch stream starts with a heartbeat, as on a real node.
+    pub sends_heartbeat: bool,
+    /// A node that never opens a watch stream, like one that is far behind.
+    pub behind: Option<usize>,
+    /// The node and the sending end of each watch stream that was opened.
+    pub watches: Vec<(usize, mpsc::Sender<Result<v1::WatchEvent, Status>>)>,
 }
 
 impl World {
@@ -116,6 +124,17 @@ unanswered! {
 impl Handler for v1::SignInRequest {
     fn handle(self, _world: &mut World) -> Result<v1::SignInResponse, Status> {
         Ok(v1::SignInResponse { token: "lct_1".into(), ..Default::default() })
+    }
+}
+impl Handler for v1::ReadFilesRequest {
+    /// Each file contains its own id. A cluster without such files acts as an older server.
+    fn handle(self, world: &mut World) -> Result<v1::ReadFilesResponse, Status> {
+        if world.small_files.is_empty() {
+            return Err(Status::unimplemented(""));
+        }
+        let stored = self.file_ids.into_iter().filter(|file_id| world.small_files.contains(file_id));
+        let files = stored.map(|file_id| v1::FileContent { data: file_id.clone().into_bytes(), file_id }).collect();
+        Ok(v1::ReadFilesResponse { files })
     }
 }
 impl Handler for v1::WhoAmIRequest {
@@ -340,6 +359,13 @@ impl FileService for Node {
         self.unary(request).await
     }
 
+    async fn read_files(
+        &self,
+        request: Request<v1::ReadFilesRequest>,
+    ) -> Result<Response<v1::ReadFilesResponse>, Status> {
+        self.unary(request).await
+    }
+
     async fn read_file_pages(
         &self,
         _: Request<v1::ReadFilePagesRequest>,
@@ -390,6 +416,9 @@ impl WatchService for Node {
 
     async fn watch(&self, request: Request<v1::WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
         let after = request.into_inner().after_index;
+        if self.world().behind == Some(self.number) {
+            std::future::pending::<()>().await;
+        }
         let (events, ends) = {
             let mut world = self.world();
             if let Some(left) = world.watches_to_refuse.checked_sub(1) {
@@ -405,6 +434,11 @@ impl WatchService for Node {
             (world.events.iter().filter(should_send).take(limit).cloned().collect::<Vec<_>>(), ends)
         };
         let (sender, receiver) = mpsc::channel(8);
+        if self.world().sends_heartbeat {
+            let kind = v1::EventKind::Heartbeat.into();
+            sender.try_send(Ok(v1::WatchEvent { index: after.max(1), kind, ..Default::default() })).unwrap();
+            self.world().watches.push((self.number, sender.clone()));
+        }
         tokio::spawn(async move {
             for event in events {
                 if sender.send(Ok(event)).await.is_err() {

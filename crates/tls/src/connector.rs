@@ -3,6 +3,7 @@
 use std::fmt;
 use std::future::Future;
 use std::io;
+use std::net::IpAddr;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -32,6 +33,7 @@ type ConfigProvider = Arc<dyn Fn() -> Arc<ClientConfig> + Send + Sync>;
 pub struct Connector {
     configure: Option<ConfigProvider>,
     uses_proxy: bool,
+    source: Option<IpAddr>,
 }
 
 impl fmt::Debug for Connector {
@@ -39,6 +41,7 @@ impl fmt::Debug for Connector {
         f.debug_struct("Connector")
             .field("tls", &self.configure.is_some())
             .field("uses_proxy", &self.uses_proxy)
+            .field("source", &self.source)
             .finish()
     }
 }
@@ -46,19 +49,25 @@ impl fmt::Debug for Connector {
 impl Connector {
     /// Creates a connector that doesn't use TLS.
     pub fn plaintext() -> Self {
-        Self { configure: None, uses_proxy: false }
+        Self { configure: None, uses_proxy: false, source: None }
     }
 
     /// Creates a TLS connector. It calls `configure` for each connection, so renewed certificates take effect
     /// immediately.
     pub fn tls(configure: impl Fn() -> Arc<ClientConfig> + Send + Sync + 'static) -> Self {
-        Self { configure: Some(Arc::new(configure)), uses_proxy: true }
+        Self { configure: Some(Arc::new(configure)), uses_proxy: true, source: None }
     }
 
     /// Ignores the proxy in the environment, which a TLS connector otherwise uses.
     #[must_use]
     pub fn without_proxy(self) -> Self {
         Self { uses_proxy: false, ..self }
+    }
+
+    /// Sets the local address of direct connections. With `None`, the system picks one.
+    #[must_use]
+    pub fn with_source(self, source: Option<IpAddr>) -> Self {
+        Self { source, ..self }
     }
 
     /// Waits for the name lookup that connecting to `address` (`HOST:PORT`) needs. Call this before a timeout for
@@ -86,7 +95,7 @@ impl Connector {
     async fn connect_via(self, proxy: Option<Proxy>, host: String, port: u16) -> io::Result<ClientStream> {
         let tcp = match proxy {
             Some(proxy) => proxy.connect().await?,
-            None => connect_tcp(&host, port).await?,
+            None => connect_tcp(&host, port, self.source).await?,
         };
         let Some(configure) = &self.configure else { return Ok(ClientStream::new(tcp, false)) };
         let name = ServerName::try_from(host)

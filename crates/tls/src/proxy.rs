@@ -46,7 +46,7 @@ impl Proxy {
     /// Opens a tunnel with CONNECT. The proxy looks up the server's name.
     pub(crate) async fn connect(&self) -> io::Result<TcpStream> {
         let tcp = service_fn(|proxy: Uri| async move {
-            connect_tcp(host_of(&proxy), proxy.port_u16().unwrap_or(80)).await.map(TokioIo::new)
+            connect_tcp(host_of(&proxy), proxy.port_u16().unwrap_or(80), None).await.map(TokioIo::new)
         });
         let mut tunnel = Tunnel::new(self.intercept.uri().clone(), tcp);
         if let Some(credentials) = self.intercept.basic_auth() {

@@ -4,9 +4,10 @@
 //! and must work while the first of them is down.
 
 use std::io;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use tokio::net::TcpStream;
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinSet;
 
 use crate::resolver;
@@ -14,7 +15,8 @@ use crate::resolver;
 /// The head start of each address over the next one.
 const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 
-pub(crate) async fn connect_tcp(host: &str, port: u16) -> io::Result<TcpStream> {
+/// Connects from the address `source`, or from the one that the system picks.
+pub(crate) async fn connect_tcp(host: &str, port: u16, source: Option<IpAddr>) -> io::Result<TcpStream> {
     let mut addresses = resolver::SYSTEM.addresses(host).await?;
     // Try the other family second, because a whole family may be blocked.
     if let Some(other) = addresses.iter().position(|address| address.is_ipv4() != addresses[0].is_ipv4()) {
@@ -22,7 +24,7 @@ pub(crate) async fn connect_tcp(host: &str, port: u16) -> io::Result<TcpStream> 
     }
     let attempts = addresses.into_iter().map(|mut address| {
         address.set_port(port);
-        TcpStream::connect(address)
+        connect_from(source, address)
     });
     // A refusal shows that the machine is up, so it says more than another family's missing route.
     let tcp =
@@ -30,6 +32,13 @@ pub(crate) async fn connect_tcp(host: &str, port: u16) -> io::Result<TcpStream> 
             .await?;
     tcp.set_nodelay(true)?;
     Ok(tcp)
+}
+
+async fn connect_from(source: Option<IpAddr>, address: SocketAddr) -> io::Result<TcpStream> {
+    let Some(source) = source else { return TcpStream::connect(address).await };
+    let socket = if source.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    socket.bind(SocketAddr::new(source, 0))?;
+    socket.connect(address).await
 }
 
 /// Starts each attempt after `delay`, or as soon as another has failed. Returns the first success. If all fail, returns
@@ -75,6 +84,15 @@ mod tests {
     #[tokio::test]
     async fn silent_address_does_not_block_the_next() {
         race(["silent", "refused", "ok"]).await.unwrap();
+    }
+
+    #[tokio::test]
+    #[cfg_attr(not(target_os = "linux"), ignore = "needs a second loopback address")]
+    async fn connects_from_given_address() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let source = IpAddr::from([127, 0, 0, 9]);
+        let _tcp = connect_tcp("127.0.0.1", listener.local_addr().unwrap().port(), Some(source)).await.unwrap();
+        assert_eq!(listener.accept().await.unwrap().1.ip(), source);
     }
 
     #[tokio::test]

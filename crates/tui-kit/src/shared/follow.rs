@@ -26,7 +26,7 @@ impl ChangeWatcher {
         let mut current = self.current.subscribe();
         self.current.send_modify(|number| *number += 1);
         let stream_number = *current.borrow_and_update();
-        let mut events = session.client().watch(0, Vec::new());
+        let mut events = session.client().watch_and_spread();
         loop {
             let item = tokio::select! {
                 item = events.next() => item,

@@ -1,0 +1,131 @@
+//! Tests that open programs spread their watches and reads over the members.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use lectern_client::{Client, EventStream, Link, WatchItem};
+use lectern_proto::v1;
+use tonic::Code;
+
+use crate::support::{Cluster, Fault};
+
+/// So many that a member is left out by chance in fewer than one of ten million runs.
+const PROGRAMS: usize = 48;
+
+fn cluster() -> Cluster {
+    let cluster = Cluster::start(3);
+    cluster.world().sends_heartbeat = true;
+    cluster
+}
+
+/// Opens programs that only know the first node.
+fn open_programs(cluster: &Cluster) -> Vec<(Client, EventStream)> {
+    let open = |_| {
+        let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
+        let events = client.watch_and_spread();
+        (client, events)
+    };
+    (0..PROGRAMS).map(open).collect()
+}
+
+/// Makes a read, and returns the node that answered it.
+async fn reader(cluster: &Cluster, client: &Client) -> usize {
+    client.call(v1::WhoAmIRequest {}).await.unwrap();
+    cluster.received::<v1::WhoAmIRequest>().last().unwrap().node
+}
+
+/// Waits until the programs read from exactly these nodes, and each has one watch stream there.
+async fn await_readers(cluster: &Cluster, programs: &[(Client, EventStream)], nodes: &[usize]) {
+    let deadline = Instant::now() + Duration::from_mins(2);
+    loop {
+        let mut readers = Vec::new();
+        for (client, _) in programs {
+            readers.push(reader(cluster, client).await);
+        }
+        let mut watched: Vec<_> =
+            cluster.world().watches.iter().filter(|(_, sender)| !sender.is_closed()).map(|(node, _)| *node).collect();
+        readers.sort_unstable();
+        watched.sort_unstable();
+        if readers == watched && readers.iter().collect::<BTreeSet<_>>() == nodes.iter().collect() {
+            return;
+        }
+        assert!(Instant::now() < deadline, "reads go to {readers:?}, and watches to {watched:?}");
+    }
+}
+
+/// Sends an event on every open watch stream.
+fn send(cluster: &Cluster, index: u64, kind: v1::EventKind) {
+    for (_, sender) in &cluster.world().watches {
+        let _ = sender.try_send(Ok(v1::WatchEvent { index, kind: kind.into(), ..Default::default() }));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn programs_spread_at_start_and_after_failure() {
+    let cluster = cluster();
+    let mut programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    cluster.kill(0);
+    await_readers(&cluster, &programs, &[1, 2]).await;
+    send(&cluster, 5, v1::EventKind::Grade);
+    let is_grade = |item| matches!(item, Some(Ok(WatchItem::Event(event))) if event.index == 5);
+    assert!(is_grade(programs[0].1.next().await), "moving causes no reload");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn write_does_not_pull_reads_to_leader() {
+    let cluster = cluster();
+    let programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    for (client, _) in &programs {
+        let before = reader(&cluster, client).await;
+        client.call(v1::RevokeTokenRequest::default()).await.unwrap();
+        assert!(before == 0 || reader(&cluster, client).await == before);
+    }
+    assert!(cluster.received::<v1::RevokeTokenRequest>().iter().all(|call| call.node == 0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unusable_member_is_skipped_silently() {
+    for is_dead in [true, false] {
+        let cluster = cluster();
+        if is_dead {
+            cluster.kill(2);
+        } else {
+            cluster.world().behind = Some(2);
+        }
+        let programs = open_programs(&cluster);
+        await_readers(&cluster, &programs, &[0, 1]).await;
+        assert!(programs.iter().all(|(client, _)| matches!(*client.link().borrow(), Link::Up { .. })));
+        assert!(cluster.received::<v1::WhoAmIRequest>().iter().all(|call| call.node != 2));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn failed_reader_is_left_until_its_next_heartbeat() {
+    let cluster = cluster();
+    let programs = open_programs(&cluster);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let mut moved = None;
+    for (client, _) in &programs {
+        if reader(&cluster, client).await == 2 {
+            moved = Some(client);
+        }
+    }
+    let client = moved.unwrap();
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Refuse(Code::Unavailable, "NO_LEADER")]);
+    assert_ne!(reader(&cluster, client).await, 2);
+    assert_ne!(reader(&cluster, client).await, 2, "the next read doesn't wait for that node again");
+    send(&cluster, 5, v1::EventKind::Heartbeat);
+    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn plain_calls_stay_on_first_node() {
+    let cluster = cluster();
+    for _ in 0..PROGRAMS {
+        let client = cluster.client(&[0]);
+        client.status().await.unwrap();
+        assert_eq!(reader(&cluster, &client).await, 0);
+    }
+}
