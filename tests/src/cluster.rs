@@ -74,7 +74,8 @@ impl Cluster {
         Self::bootstrap_with(size, true, None)
     }
 
-    fn bootstrap_with(size: u32, tls: bool, program: Option<PathBuf>) -> Self {
+    /// Creates a cluster of `size` nodes without starting them. `program` is the `lectern-server` that creates it.
+    pub fn bootstrap_with(size: u32, tls: bool, program: Option<PathBuf>) -> Self {
         let founder = program.map_or_else(server, Server);
         let dir = tempfile::tempdir().expect("a temporary folder");
         let (net, claim) = free_net();

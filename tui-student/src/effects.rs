@@ -41,12 +41,19 @@ struct Inner {
     session: Session,
     follower: ChangeWatcher,
     drafts: Drafts,
+    /// Whether the home and drafts are copied to this machine's disk.
+    keeps_copies: bool,
 }
 
 impl Env {
     /// Creates the environment for a session.
     pub fn new(session: Session) -> Self {
-        Self(Arc::new(Inner { session, follower: ChangeWatcher::default(), drafts: Drafts::default() }))
+        Self::with_copies(session, true)
+    }
+
+    /// Creates an environment that saves the home and drafts on this machine only if `keeps_copies` is set.
+    pub fn with_copies(session: Session, keeps_copies: bool) -> Self {
+        Self(Arc::new(Inner { session, follower: ChangeWatcher::default(), drafts: Drafts::default(), keeps_copies }))
     }
 
     /// Returns the session used for server calls.
@@ -352,7 +359,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         Effect::Home => {
             let home = check_auth(home::get(session).await, reply).await;
             reply.send(Message::Home(home.clone())).await;
-            if let Ok(home) = home {
+            if let Ok(home) = home
+                && env.0.keeps_copies
+            {
                 last_home::save(session, &home).await;
             }
             return;
@@ -367,6 +376,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         Effect::OtherDraft(assignment_ref, other) => {
             Message::ServerDraft(reads::draft(session, assignment_ref, Some(other), reply).await)
         }
+        Effect::SaveLocalDraft(..) if !env.0.keeps_copies => Message::Kept(Ok(())),
         Effect::SaveLocalDraft(assignment_ref, local_draft) => {
             Message::Kept(env.0.drafts.save_local(session, &assignment_ref, local_draft).await)
         }
@@ -475,7 +485,9 @@ async fn save_draft(
     };
     let response = call_with_retries(session, key, request, reply, Message::DraftWaits).await?;
     guard.record_save(&response);
-    drafts.mark_synced(session, assignment_ref, LocalDraft { base: guard.base(0), ..draft }).await;
+    if env.0.keeps_copies {
+        drafts.mark_synced(session, assignment_ref, LocalDraft { base: guard.base(0), ..draft }).await;
+    }
     Ok(response)
 }
 

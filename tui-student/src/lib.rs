@@ -20,6 +20,7 @@ mod model;
 mod places;
 mod program;
 mod screens;
+pub mod simulation;
 mod stale_home;
 mod tasks;
 #[cfg(test)]

@@ -104,7 +104,8 @@ impl Session {
         Ok(Self { timeout: global.timeout, ..Self::new(Client::connect(options)?, profiles, identity, global.json) })
     }
 
-    fn new(client: Client, profiles: Profiles, identity: Identity, as_json: bool) -> Self {
+    /// Creates a session around an existing client.
+    pub fn new(client: Client, profiles: Profiles, identity: Identity, as_json: bool) -> Self {
         Self { client, profiles, identity, as_json, timeout: None, run_state: Mutex::default() }
     }
 

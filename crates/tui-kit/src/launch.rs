@@ -95,7 +95,7 @@ where
 }
 
 /// Forwards each change of the connection state to the app.
-async fn follow_link<P: Program>(client: Client, feed: Feed<P>) {
+pub(crate) async fn follow_link<P: Program>(client: Client, feed: Feed<P>) {
     let mut link = client.link();
     loop {
         let state = link.borrow_and_update().clone();

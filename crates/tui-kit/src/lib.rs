@@ -35,6 +35,7 @@ pub mod files;
 pub mod graphics;
 mod guest;
 pub mod guide;
+pub mod headless;
 pub mod keymap;
 pub mod launch;
 pub mod listing;

@@ -32,22 +32,22 @@ const MAX_BATCH: usize = 64;
 ///
 /// The system clock can jump by hours when the machine reconnects to a network. Ignoring such jumps keeps the measured
 /// offset to the cluster's clock valid.
-struct Clock {
+pub(crate) struct Clock {
     /// The Unix time at which the steady clock read zero.
     zero: Duration,
 }
 
 impl Clock {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         Self { zero: now.saturating_sub(steady()) }
     }
 
-    fn now_ms(&self) -> i64 {
+    pub(crate) fn now_ms(&self) -> i64 {
         i64::try_from((self.zero + steady()).as_millis()).unwrap_or(i64::MAX)
     }
 
-    fn instant(&self, at_ms: i64) -> tokio::time::Instant {
+    pub(crate) fn instant(&self, at_ms: i64) -> tokio::time::Instant {
         let remaining_ms = u64::try_from(at_ms - self.now_ms()).unwrap_or(0);
         tokio::time::Instant::now() + Duration::from_millis(remaining_ms)
     }
@@ -320,7 +320,7 @@ async fn next_received(input: &mut Option<TerminalInput>) -> Option<io::Result<R
     }
 }
 
-async fn sleep_until(at: Option<tokio::time::Instant>) {
+pub(crate) async fn sleep_until(at: Option<tokio::time::Instant>) {
     match at {
         Some(at) => tokio::time::sleep_until(at).await,
         None => std::future::pending().await,

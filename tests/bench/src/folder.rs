@@ -33,7 +33,7 @@ impl Folder {
     pub fn run(&self) -> BenchResult<()> {
         let class = Class::with_cluster(Cluster::bootstrap(NODES));
         class.await_git_history();
-        self.write_folder(&class);
+        write_course(&class, self.assignments, self.pages);
         let dir = class.cluster.path("large").display().to_string();
         let started = Instant::now();
         class.admin.run(&["course", "apply", &dir, "--yes"]).ok();
@@ -77,28 +77,29 @@ impl Folder {
         }
         Ok(())
     }
+}
 
-    fn write_folder(&self, class: &Class) {
-        let mut settings = vec!["format = 2\nslug = 'large'\ntitle = 'Large'\ntime_zone = 'Europe/Berlin'".to_owned()];
-        let pages: Vec<String> = (0..self.pages).map(|number| format!("page-{number}")).collect();
-        for (number, keys) in pages.chunks(PAGES_PER_MODULE).enumerate() {
-            settings.push(format!("[[module]]\nkey = 'week-{number}'\nmaterials = {keys:?}"));
-        }
-        class.file("large/course.toml", settings.join("\n"));
-        for key in &pages {
-            let text = format!("A sentence of {key} about loops and their invariants.\n\n").repeat(180);
-            class.file(&format!("large/materials/{key}.md"), format!("# {key}\n\n{text}"));
-        }
-        for number in 0..self.assignments {
-            let write = |name: &str, text: &str| class.file(&format!("large/assignments/hw{number}/{name}"), text);
-            let test = json!({"name": "prints", "run": "python3 main.py", "output": number.to_string(), "comparison": "exact", "points": 10});
-            write(
-                "task.md",
-                &format!("+++\ntitle = 'Homework {number}'\ndue_in_days = {}\n+++\nPrint {number}.\n", number + 1),
-            );
-            write("rubric.toml", "[[criterion]]\ntitle = 'Right'\npoints = '10'\n");
-            write("starter/main.py", &format!("# Homework {number}\n"));
-            write("tests/autograding.json", &json!({ "tests": [test] }).to_string());
-        }
+/// Writes the folder of the course `large` into the cluster's temporary directory.
+pub fn write_course(class: &Class, assignments: usize, pages: usize) {
+    let mut settings = vec!["format = 2\nslug = 'large'\ntitle = 'Large'\ntime_zone = 'Europe/Berlin'".to_owned()];
+    let pages: Vec<String> = (0..pages).map(|number| format!("page-{number}")).collect();
+    for (number, keys) in pages.chunks(PAGES_PER_MODULE).enumerate() {
+        settings.push(format!("[[module]]\nkey = 'week-{number}'\nmaterials = {keys:?}"));
+    }
+    class.file("large/course.toml", settings.join("\n"));
+    for key in &pages {
+        let text = format!("A sentence of {key} about loops and their invariants.\n\n").repeat(180);
+        class.file(&format!("large/materials/{key}.md"), format!("# {key}\n\n{text}"));
+    }
+    for number in 0..assignments {
+        let write = |name: &str, text: &str| class.file(&format!("large/assignments/hw{number}/{name}"), text);
+        let test = json!({"name": "prints", "run": "python3 main.py", "output": number.to_string(), "comparison": "exact", "points": 10});
+        write(
+            "task.md",
+            &format!("+++\ntitle = 'Homework {number}'\ndue_in_days = {}\n+++\nPrint {number}.\n", number + 1),
+        );
+        write("rubric.toml", "[[criterion]]\ntitle = 'Right'\npoints = '10'\n");
+        write("starter/main.py", &format!("# Homework {number}\n"));
+        write("tests/autograding.json", &json!({ "tests": [test] }).to_string());
     }
 }

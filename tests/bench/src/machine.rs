@@ -8,6 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+
 use crate::stats::Stats;
 
 const MIB: usize = 1 << 20;
@@ -138,6 +140,15 @@ pub fn anonymous_bytes(process: u32) -> u64 {
 /// Returns a process's file-backed resident memory in bytes: its executable, libraries and mapped data.
 pub fn mapped_bytes(process: u32) -> u64 {
     field(&format!("/proc/{process}/status"), "RssFile:") * 1024
+}
+
+/// Raises this process's limit on open files as far as possible. Fails if that is less than `needed`.
+pub fn allow_open_files(needed: u64) -> io::Result<()> {
+    let maximum = getrlimit(Resource::Nofile).maximum;
+    if maximum.is_some_and(|maximum| maximum < needed) {
+        return Err(io::Error::other(format!("this needs {needed} open files; raise `ulimit -Hn`")));
+    }
+    Ok(setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum })?)
 }
 
 /// Returns the machine's available memory in bytes.

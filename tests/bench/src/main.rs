@@ -8,8 +8,9 @@
 //! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed
 //! or etcd is missing.
 //!
-//! Seven subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
-//! guarantee is violated), [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules,
+//! The subcommands measure only Lectern. [`deadline`] plays a class whose programs are open, and [`storm`] sends bare
+//! submissions; both exit with 1 if a guarantee is violated. [`costs`] measures what must not grow with use,
+//! [`growth`] measures clusters with a lot of data, [`grades`] measures grading rules,
 //! [`programs`] measures the full-screen programs, [`pushes`] measures `git push` with a long history, [`folder`]
 //! measures `course plan`, and [`sandbox`] measures the cost of a check in an image.
 //!
@@ -17,12 +18,15 @@
 //! implement, `load` drives the clients, and `report` holds the targets and formats the results.
 
 mod caller;
+mod costs;
+mod deadline;
 mod empty;
 mod etcd;
 mod etcd_api;
 mod folder;
 mod grades;
 mod growth;
+mod history;
 mod lectern;
 mod load;
 mod machine;
@@ -30,6 +34,7 @@ mod memory;
 mod pause;
 mod programs;
 mod pushes;
+mod release;
 mod report;
 mod run;
 mod sandbox;
@@ -79,6 +84,8 @@ struct Args {
 /// Benchmarks that measure only Lectern.
 #[derive(Subcommand)]
 enum LecternBenchmark {
+    Deadline(deadline::Deadline),
+    Costs(costs::Costs),
     Storm(storm::Storm),
     Growth(growth::Growth),
     Grades(grades::Grades),
@@ -101,6 +108,10 @@ fn main() -> ExitCode {
 fn measure(args: &Args) -> BenchResult<ExitCode> {
     let runtime = Runtime::new()?;
     match &args.alone {
+        Some(LecternBenchmark::Deadline(deadline)) => {
+            Ok(if deadline.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+        }
+        Some(LecternBenchmark::Costs(costs)) => costs.run(&runtime).map(|()| ExitCode::SUCCESS),
         Some(LecternBenchmark::Storm(storm)) => {
             Ok(if storm.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
         }

@@ -122,9 +122,9 @@ async fn write(mut callers: Vec<Caller>, label: String, number: usize, observati
     }
 }
 
-/// Returns the longest interval between consecutive `moments`, ignoring those before `from`.
+/// Returns the longest time after `from` without one of the sorted `moments`. The wait for the first one counts too.
 pub fn longest_gap(moments: &[Instant], from: Instant) -> Duration {
-    let after: Vec<_> = moments.iter().filter(|moment| **moment >= from).collect();
+    let after: Vec<_> = [&from].into_iter().chain(moments.iter().filter(|moment| **moment >= from)).collect();
     after.windows(2).map(|two| two[1].duration_since(*two[0])).max().unwrap_or_default()
 }
 
@@ -138,7 +138,8 @@ mod tests {
         let at = |ms: &u64| from + Duration::from_millis(*ms);
         let moments: Vec<_> = [0, 10, 25, 900, 910].iter().map(at).collect();
         assert_eq!(longest_gap(&moments, from), Duration::from_millis(875));
-        assert_eq!(longest_gap(&moments, at(&26)), Duration::from_millis(10));
+        assert_eq!(longest_gap(&moments, at(&26)), Duration::from_millis(874), "a pause may begin at the kill");
+        assert_eq!(longest_gap(&moments, at(&899)), Duration::from_millis(10));
         assert_eq!(longest_gap(&moments[..1], from), Duration::ZERO);
     }
 }

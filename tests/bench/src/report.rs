@@ -215,6 +215,17 @@ pub fn format_number(number: Option<f64>) -> String {
     number.map_or("-".into(), |number| if number >= 1_000.0 { format!("{number:.0}") } else { format!("{number:.2}") })
 }
 
+/// Formats columns of labelled values side by side. The labels come from the first column.
+pub fn columns(columns: &[Vec<(&str, String)>]) -> String {
+    let labels = columns.first().into_iter().flatten().map(|(label, _)| label);
+    let width = labels.clone().map(|label| label.chars().count()).max().unwrap_or_default();
+    let line = |(row, label): (usize, _)| {
+        let values: Vec<_> = columns.iter().map(|column| format!("{:>14}", column[row].1)).collect();
+        format!("{label:<width$} {}", values.join(" "))
+    };
+    labels.enumerate().map(line).collect::<Vec<_>>().join("\n")
+}
+
 /// Rounds to three decimal places, for JSON output.
 pub fn rounded(number: f64) -> f64 {
     (number * 1_000.0).round() / 1_000.0

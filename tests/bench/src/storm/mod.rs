@@ -119,8 +119,10 @@ impl Storm {
         let students: Vec<_> = (0..self.students).zip(people).map(spawn_student).collect();
         std::thread::sleep((start + schedule.start_of(self.students / 2)).saturating_duration_since(Instant::now()));
         let leader = class.cluster.await_leader();
+        // The pause begins with the signal. Waiting for the process to exit can take as long as the election.
+        let killed_at = Instant::now();
         class.cluster.kill(leader);
-        let (killed_at, killed_ms) = (Instant::now(), unix_ms(SystemTime::now()));
+        let killed_ms = unix_ms(SystemTime::now());
         print_line(&format!("node {leader} led, and was killed"));
         let (mut submitted, mut refused) = (Vec::new(), Vec::new());
         for student in students {
@@ -190,7 +192,7 @@ impl Observations {
         latencies
     }
 
-    /// Returns the longest gap between two acknowledgements after the leader was killed.
+    /// Returns the longest time without an acknowledgement after the leader was killed.
     fn pause_ms(&self) -> f64 {
         let mut answered: Vec<Instant> = self.submitted.iter().map(|it| it.answered).collect();
         answered.sort_unstable();

@@ -1,0 +1,79 @@
+//! Runs a program without a terminal, with its real screens and effects. Benchmarks run a whole class this way.
+
+use std::path::PathBuf;
+
+use lectern_client::Client;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+
+use crate::app::{App, Input};
+use crate::cluster;
+use crate::keymap::Keymap;
+use crate::launch::{InitialState, follow_link};
+use crate::program::{Feed, Incoming, Program};
+use crate::render_context::RenderContext;
+use crate::runtime::{Clock, sleep_until};
+use crate::screen::{Issued, Screen};
+use crate::tasks::Tasks;
+use crate::testkit::buffer_text;
+use crate::theme::ThemeName;
+
+/// A running program whose event loop is driven by the caller. Dropping it stops all its tasks.
+pub struct Headless<P: Program> {
+    app: App<P>,
+    clock: Clock,
+    tasks: Tasks<P>,
+    incoming: mpsc::Receiver<Incoming<P>>,
+    _background: JoinSet<()>,
+    /// The status is polled for as long as this exists.
+    _panel_open: watch::Sender<bool>,
+}
+
+impl<P: Program> Headless<P> {
+    /// Opens the program. Pass the returned work to [`Headless::start`]. Must be called within a Tokio runtime.
+    pub fn new<S: Screen<P> + 'static>(client: Client, initial: InitialState<P, S>) -> (Self, Vec<Issued<P>>) {
+        let (feed, incoming) = Feed::new();
+        let (panel_open, is_panel_open) = watch::channel(false);
+        let mut background = JoinSet::new();
+        background.spawn(cluster::poll::run(client.clone(), true, is_panel_open, feed.clone()));
+        background.spawn(follow_link(client, feed.clone()));
+        let clock = Clock::new();
+        let keymap = Keymap::new(P::SCOPES, "").expect("the declared keys do not clash");
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        let (app, issued) = App::new(initial.model, initial.first, keymap, ctx, clock.now_ms());
+        let tasks = Tasks::new(initial.env, feed, PathBuf::new());
+        (Self { app, clock, tasks, incoming, _background: background, _panel_open: panel_open }, issued)
+    }
+
+    /// Waits for the next input that doesn't come from the user. Nothing is lost if the future is dropped.
+    pub async fn next_input(&mut self) -> Input<P> {
+        let wakes_at = self.app.wakes_at().map(|at| self.clock.instant(at));
+        tokio::select! {
+            biased;
+            Some(incoming) = self.incoming.recv() => Input::Incoming(incoming),
+            request = self.tasks.next_done() => Input::Done(request),
+            () = sleep_until(wakes_at) => Input::Wake,
+        }
+    }
+
+    /// Handles an input. Pass the returned work to [`Headless::start`].
+    pub fn update(&mut self, input: Input<P>) -> Vec<Issued<P>> {
+        let issued = self.app.update(input, self.clock.now_ms());
+        self.tasks.cancel(self.app.take_closed());
+        issued
+    }
+
+    /// Starts work in the background.
+    pub fn start(&mut self, issued: Issued<P>) {
+        self.tasks.start(issued);
+    }
+
+    /// Returns what a terminal of 80×24 would show.
+    pub fn screen(&self) -> String {
+        let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
+        self.app.view(&mut buffer);
+        buffer_text(&buffer)
+    }
+}

@@ -1,0 +1,57 @@
+//! Measures costs that must not grow with use: with the number of watchers, the weeks of a term, the files of a folder
+//! and the distance to the server.
+
+mod distant;
+mod processor;
+mod transfers;
+
+use std::path::PathBuf;
+
+use clap::Args;
+use serde_json::{Map, Value, json};
+use tokio::runtime::Runtime;
+
+use crate::release::Release;
+use crate::report::{columns, rounded};
+use crate::{BenchResult, machine, print_line};
+
+/// Measure what watchers, a long term, many small files and a distant server cost.
+#[derive(Args)]
+pub struct Costs {
+    /// Also measure release 0.3.0, whose server, student program and instructor program are in this folder.
+    #[arg(long, value_name = "DIR")]
+    old: Option<PathBuf>,
+    /// Print the results as JSON on the last line.
+    #[arg(long)]
+    json: bool,
+}
+
+/// A measured value.
+struct Figure {
+    /// The key in JSON.
+    name: &'static str,
+    label: &'static str,
+    value: f64,
+}
+
+impl Costs {
+    /// Runs the benchmark and prints the results.
+    pub fn run(&self, runtime: &Runtime) -> BenchResult<()> {
+        machine::allow_open_files(4_096)?;
+        let (mut table, mut releases) = (Vec::new(), Map::new());
+        for release in Release::list(self.old.as_deref(), &["lectern-server", "lectern-student", "lectern-instructor"])?
+        {
+            let mut figures = processor::measure(runtime, &release)?;
+            figures.extend(transfers::measure(runtime, &release)?);
+            let rows = figures.iter().map(|it| (it.label, ((it.value * 100.0).round() / 100.0).to_string()));
+            table.push([("", release.name.to_owned())].into_iter().chain(rows).collect());
+            let values: Value = figures.iter().map(|it| (it.name, rounded(it.value))).collect();
+            releases.insert(release.name.into(), values);
+        }
+        print_line(&columns(&table));
+        if self.json {
+            print_line(&json!({ "costs": releases }).to_string());
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,68 @@
+//! Reads all acknowledged work back from the cluster, and compares it with what the students sent.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lectern_client::{Client, download, v1};
+use tokio::task::JoinSet;
+
+use super::record::Record;
+use super::student::{FILES, Plan};
+use crate::BenchResult;
+use crate::history::Term;
+
+const CONCURRENT_STUDENTS: usize = 16;
+
+/// Returns a message for each student whose work is missing or differs. Files are downloaded below `scratch`.
+pub async fn read_back(client: &Client, plans: &[Plan], record: &Record, scratch: &Path) -> BenchResult<Vec<String>> {
+    fs::create_dir_all(scratch)?;
+    let mut lost = Vec::new();
+    for plans in plans.chunks(CONCURRENT_STUDENTS) {
+        let mut checks = JoinSet::new();
+        for plan in plans {
+            let number = plan.number;
+            let student = client.on_behalf_of(plan.token.clone());
+            let (submission, draft) = (record.submissions.get(&number).cloned(), record.drafts.get(&number).cloned());
+            let (work, copy) = (plan.work(), scratch.join(number.to_string()));
+            checks.spawn(async move {
+                let checked =
+                    tokio::try_join!(check_submission(&student, submission, work, copy), check_draft(&student, draft));
+                checked.err().map(|problem| format!("student {number}: {problem}"))
+            });
+        }
+        lost.extend(checks.join_all().await.into_iter().flatten());
+    }
+    Ok(lost)
+}
+
+async fn check_submission(
+    student: &Client,
+    acknowledged: Option<v1::Submission>,
+    work: PathBuf,
+    copy: PathBuf,
+) -> BenchResult<()> {
+    let Some(acknowledged) = acknowledged else { return Ok(()) };
+    let (course, assignment) = Term::WEEK_12.due_next();
+    let stored = student.call(v1::GetSubmissionRequest { course, assignment, ..Default::default() }).await?;
+    let submission = stored.submission.unwrap_or_default();
+    if submission.submission_id != acknowledged.submission_id || stored.attempts != 1 || submission.files.len() != FILES
+    {
+        return Err(format!("{} attempts are stored, with {} files", stored.attempts, submission.files.len()).into());
+    }
+    for file in submission.files {
+        download(student, &file.file_id, &copy, true, &|_| {}).await?;
+        if fs::read(&copy)? != fs::read(work.join(&file.name))? {
+            return Err(format!("{} differs", file.name).into());
+        }
+    }
+    Ok(())
+}
+
+async fn check_draft(student: &Client, acknowledged: Option<String>) -> BenchResult<()> {
+    let Some(acknowledged) = acknowledged else { return Ok(()) };
+    let (course, assignment) = Term::WEEK_12.due_next();
+    let stored = student.call(v1::GetDraftRequest { course, assignment, ..Default::default() }).await?;
+    let text = stored.draft.unwrap_or_default().text;
+    // Drafts only grow, and a class that ended early may have had a later save in flight.
+    if text == acknowledged || text.len() > acknowledged.len() { Ok(()) } else { Err("the draft is older".into()) }
+}

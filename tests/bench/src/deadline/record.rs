@@ -1,0 +1,106 @@
+//! What the students of one class saw, and the events that they are measured against.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use lectern_client::v1;
+
+use crate::stats::Stats;
+
+const POST_TITLE: &str = "Post ";
+
+/// The observations of one class.
+#[derive(Default)]
+pub struct Record {
+    /// The number of programs that show their first screen.
+    pub opened: u32,
+    /// The number of students who have done all their steps.
+    pub finished: u32,
+    /// When each post was sent.
+    pub posted_at: Vec<Instant>,
+    pub killed_at: Option<Instant>,
+    /// The time from the kill until a write that was sent after it was acknowledged.
+    pub pause: Option<Duration>,
+    pub screens: Stats,
+    pub receipts: Stats,
+    /// The time from a key to the acknowledgement of its save.
+    pub autosaves: Stats,
+    /// The time from sending a post until an open home lists it.
+    pub posts: Stats,
+    /// The errors that students saw, and how often.
+    pub errors: BTreeMap<String, u32>,
+    /// The acknowledged submissions, by the student's number.
+    pub submissions: BTreeMap<u32, v1::Submission>,
+    /// The last acknowledged draft, by the student's number.
+    pub drafts: BTreeMap<u32, String>,
+}
+
+/// A record that all students write to.
+#[derive(Clone, Default)]
+pub struct SharedRecord(Arc<Mutex<Record>>);
+
+impl SharedRecord {
+    pub fn lock(&self) -> MutexGuard<'_, Record> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Record {
+    /// Records that a post is sent now, and returns its title.
+    pub fn begin_post(&mut self) -> String {
+        self.posted_at.push(Instant::now());
+        format!("{POST_TITLE}{}", self.posted_at.len())
+    }
+
+    /// Records the posts that a home lists for the first time. It has been shown since `shown_at`, and has listed the
+    /// first `seen` posts before. Returns how many it has listed now.
+    pub fn see_posts(&mut self, unread: &[v1::UnreadItem], seen: usize, shown_at: Instant) -> usize {
+        let numbers = unread.iter().filter_map(|item| item.title.strip_prefix(POST_TITLE)?.parse().ok());
+        let newest = numbers.fold(seen, usize::max);
+        for posted_at in &self.posted_at[seen..newest] {
+            self.posts.record_latency(shown_at.max(*posted_at).elapsed());
+        }
+        newest
+    }
+
+    /// Records that a write was acknowledged now.
+    pub fn acknowledge(&mut self, sent_at: Instant) {
+        if let Some(killed_at) = self.killed_at.filter(|killed_at| *killed_at <= sent_at) {
+            self.pause.get_or_insert_with(|| killed_at.elapsed());
+        }
+    }
+
+    pub fn fail(&mut self, message: String) {
+        *self.errors.entry(message).or_default() += 1;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_post_counts_once_for_a_student() {
+        let mut record = Record::default();
+        let item = |title| v1::UnreadItem { title, ..Default::default() };
+        let unread = [item("Question 7".into()), item(record.begin_post()), item(record.begin_post())];
+        record.begin_post();
+        assert_eq!(record.see_posts(&unread[..1], 0, Instant::now()), 0);
+        assert_eq!(record.see_posts(&unread, 0, Instant::now()), 2);
+        assert_eq!(record.see_posts(&unread, 2, Instant::now()), 2);
+        assert_eq!(record.posts.count(), 2);
+    }
+
+    /// The old leader may have answered a write just before it died.
+    #[test]
+    fn only_a_write_sent_after_the_kill_ends_the_pause() {
+        let before = Instant::now();
+        let killed_at = before + Duration::from_nanos(1);
+        let mut record = Record { killed_at: Some(killed_at), ..Record::default() };
+        record.acknowledge(before);
+        assert_eq!(record.pause, None);
+        record.acknowledge(killed_at);
+        assert!(record.pause.is_some());
+    }
+}

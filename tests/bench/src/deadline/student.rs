@@ -1,0 +1,243 @@
+//! What one student does: type or look at the home, submit a folder, and go on as before.
+
+use std::fs;
+use std::net::Ipv4Addr;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use lectern_cli::Session;
+use lectern_client::{Client, Dirs, Overrides, Profiles, Secret};
+use lectern_student::simulation::Observation;
+use tokio::sync::watch;
+
+use super::program::{Program, Step};
+use super::record::SharedRecord;
+use crate::BenchResult;
+use crate::history::prose;
+
+/// The time that the program waits after a key before it saves the draft.
+pub const AUTOSAVE_INTERVAL: Duration = Duration::from_millis(1_500);
+/// The number of files in a submission.
+pub const FILES: usize = 20;
+const FILE_BYTES: usize = 1_024;
+/// The length of a draft when the benchmark starts, and what is typed between two saves.
+const DRAFT_BYTES: usize = 2_048;
+const TYPED: &str = "word ";
+/// The time within which the whole class submits.
+const WINDOW: Duration = Duration::from_mins(5);
+/// The time that a student looks at a screen before the next key.
+const GLANCE: Duration = Duration::from_millis(300);
+/// A student who has waited this long gives up.
+const PATIENCE: Duration = Duration::from_secs(20);
+/// The number of addresses that the class connects from.
+const ADDRESSES: u32 = 8;
+
+/// A student's account, machine and intentions.
+#[derive(Clone)]
+pub struct Plan {
+    pub number: u32,
+    pub token: Secret,
+    /// The folder that stands for the student's machine.
+    home: PathBuf,
+    /// When the student submits, counted from the start. `None` if that is after the end of a short run.
+    submits_after: Option<Duration>,
+}
+
+impl Plan {
+    /// Creates the files of a student in a class of `students` below `folder`, for a run of this `length`.
+    pub fn new(number: u32, students: u32, token: Secret, folder: &Path, length: Duration) -> BenchResult<Self> {
+        let submits_after = Some(WINDOW * number / students).filter(|after| *after < length);
+        let plan = Self { number, token, home: folder.join(number.to_string()), submits_after };
+        fs::create_dir_all(plan.work())?;
+        fs::write(plan.home.join("token"), plan.token.expose())?;
+        for file in (0..FILES).filter(|_| submits_after.is_some()) {
+            let mut noise = [0; FILE_BYTES / 2];
+            blake3::Hasher::new().update(format!("{number}/{file}").as_bytes()).finalize_xof().fill(&mut noise);
+            fs::write(plan.work().join(format!("part{file}.py")), lectern_client::to_hex(&noise))?;
+        }
+        Ok(plan)
+    }
+
+    /// Returns the folder that the student submits.
+    pub fn work(&self) -> PathBuf {
+        self.home.join("work")
+    }
+
+    fn types(&self) -> bool {
+        self.number.is_multiple_of(3)
+    }
+
+    fn session(&self, endpoint: &str) -> BenchResult<Session> {
+        let profiles = Profiles::new(Dirs { config: self.home.join("config"), state: self.home.join("state") });
+        let token_file = Some(self.home.join("token"));
+        let identity =
+            profiles.resolve(&Overrides { endpoints: vec![endpoint.into()], token_file, ..Default::default() })?;
+        let mut options = identity.options();
+        options.source_address = Some(Ipv4Addr::new(127, 0, 1, u8::try_from(1 + self.number % ADDRESSES)?).into());
+        Ok(Session::new(Client::connect(options)?, profiles, identity, false))
+    }
+}
+
+/// What all students of a class share.
+#[derive(Clone)]
+pub struct Setting {
+    /// The one address that the instructor gave them.
+    pub endpoint: String,
+    pub is_old: bool,
+    pub length: Duration,
+    /// The start of the measurement, once all programs are open.
+    pub start: watch::Receiver<Option<Instant>>,
+    pub record: SharedRecord,
+}
+
+struct Student {
+    plan: Plan,
+    setting: Setting,
+    program: Program,
+    /// The number of screens above the home.
+    depth: u32,
+    /// Since when the top screen is shown.
+    shown_at: Instant,
+    posts_seen: usize,
+    /// When the key was pressed whose save is awaited.
+    typed_at: Option<Instant>,
+    has_receipt: bool,
+}
+
+/// Plays a student. The program stays open until the future is dropped.
+pub async fn play(plan: Plan, setting: Setting) {
+    let program = match plan.session(&setting.endpoint) {
+        Ok(session) => Program::open(session, setting.is_old),
+        Err(error) => return setting.record.lock().fail(error.to_string()),
+    };
+    let shown_at = Instant::now();
+    let mut student =
+        Student { plan, setting, program, depth: 0, shown_at, posts_seen: 0, typed_at: None, has_receipt: false };
+    if let Err(problem) = student.follow_plan().await {
+        let screen = student.program.screen();
+        let mut record = student.setting.record.lock();
+        if record.errors.is_empty() {
+            eprintln!("student {}: {problem}\n{screen}", student.plan.number);
+        }
+        record.fail(problem.to_string());
+    }
+    student.setting.record.lock().finished += 1;
+    student.meanwhile(std::future::pending::<()>()).await;
+}
+
+impl Student {
+    async fn follow_plan(&mut self) -> BenchResult<()> {
+        self.until("the home", |it| !it.program.is_loading()).await?;
+        if self.plan.types() {
+            self.take(Step::OpenAssignment).await?;
+            self.take(Step::OpenDraft).await?;
+        }
+        self.setting.record.lock().opened += 1;
+        let mut start = self.setting.start.clone();
+        let start = self.meanwhile(start.wait_for(Option::is_some)).await?.ok_or("there is no start")?;
+        if self.plan.types() {
+            // Spread the first saves over the interval, in another order than the submissions.
+            self.rest_until(start + AUTOSAVE_INTERVAL * (self.plan.number * 618 % 1_001) / 1_001).await;
+            self.type_text(&prose(DRAFT_BYTES)).await?;
+        }
+        if let Some(after) = self.plan.submits_after {
+            self.work_until(start + after).await?;
+            self.submit().await?;
+        }
+        self.work_until(start + self.setting.length).await?;
+        let posts = self.setting.record.lock().posted_at.len();
+        self.until("a post", |it| it.plan.types() || it.posts_seen == posts).await
+    }
+
+    /// Types without a break, or looks at the home.
+    async fn work_until(&mut self, end: Instant) -> BenchResult<()> {
+        while self.plan.types() && Instant::now() < end {
+            self.type_text(TYPED).await?;
+        }
+        self.rest_until(end).await;
+        Ok(())
+    }
+
+    async fn type_text(&mut self, text: &str) -> BenchResult<()> {
+        self.typed_at = Some(Instant::now());
+        self.program.act(Step::Type(text));
+        self.until("a save", |it| it.typed_at.is_none()).await
+    }
+
+    async fn submit(&mut self) -> BenchResult<()> {
+        let folder = self.plan.work();
+        let leave = if self.plan.types() { Step::Back } else { Step::OpenAssignment };
+        for step in [leave, Step::OpenFilePicker, Step::EnterFolder(&folder), Step::ChooseFolder, Step::Submit] {
+            self.take(step).await?;
+        }
+        self.until("a receipt", |it| it.has_receipt).await?;
+        self.take(Step::Back).await?;
+        self.take(if self.plan.types() { Step::OpenDraft } else { Step::Back }).await
+    }
+
+    /// Looks at the screen, takes a step, and waits for the next screen.
+    async fn take(&mut self, step: Step<'_>) -> BenchResult<()> {
+        self.rest_until(Instant::now() + GLANCE).await;
+        self.until("a screen", |it| !it.program.is_loading()).await?;
+        self.program.act(step);
+        self.depth = match step {
+            Step::OpenAssignment | Step::OpenDraft | Step::OpenFilePicker => self.depth + 1,
+            Step::Back => self.depth - 1,
+            _ => self.depth,
+        };
+        self.shown_at = Instant::now();
+        self.until("a screen", |it| !it.program.is_loading()).await
+    }
+
+    async fn rest_until(&mut self, end: Instant) {
+        self.meanwhile(tokio::time::sleep_until(end.into())).await;
+    }
+
+    /// Runs the program while waiting for `future`.
+    async fn meanwhile<T>(&mut self, future: impl Future<Output = T>) -> T {
+        let mut future = std::pin::pin!(future);
+        loop {
+            tokio::select! {
+                output = &mut future => return output,
+                observation = self.program.step() => self.record(observation),
+            }
+        }
+    }
+
+    /// Runs the program until `is_done`. Fails if the student runs out of patience.
+    async fn until(&mut self, what: &str, is_done: impl Fn(&Self) -> bool) -> BenchResult<()> {
+        let waiting = async {
+            while !is_done(self) {
+                let observation = self.program.step().await;
+                self.record(observation);
+            }
+        };
+        let gave_up = |_| format!("waited {} s for {what}", PATIENCE.as_secs()).into();
+        tokio::time::timeout(PATIENCE, waiting).await.map_err(gave_up)
+    }
+
+    fn record(&mut self, observation: Option<Observation>) {
+        let Some(observation) = observation else { return };
+        let mut record = self.setting.record.lock();
+        match observation {
+            Observation::Loaded(took) if self.setting.start.borrow().is_some() => record.screens.record_latency(took),
+            Observation::Unread(unread) if self.depth == 0 => {
+                self.posts_seen = record.see_posts(&unread, self.posts_seen, self.shown_at);
+            }
+            Observation::Loaded(_) | Observation::Unread(_) => {}
+            Observation::DraftSaved { text, sent_at } => {
+                if let Some(typed_at) = self.typed_at.take() {
+                    record.autosaves.record_latency(typed_at.elapsed());
+                }
+                record.acknowledge(sent_at);
+                record.drafts.insert(self.plan.number, text);
+            }
+            Observation::Submitted { submission, took } => {
+                self.has_receipt = true;
+                record.receipts.record_latency(took);
+                record.submissions.insert(self.plan.number, *submission);
+            }
+            Observation::Failed(message) => record.fail(message),
+        }
+    }
+}

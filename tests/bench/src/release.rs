@@ -1,0 +1,64 @@
+//! Chooses between this build's programs and those of release 0.3.0.
+
+use std::path::{Path, PathBuf};
+
+use lectern_client::{Client, ClientOptions, Secret};
+use lectern_lms::levels;
+use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::program::bin_dir;
+use lectern_tests::{Class, Cluster, Person, wait};
+
+use crate::BenchResult;
+use crate::system::NODES;
+
+/// The programs that are measured.
+#[derive(Clone, Debug)]
+pub struct Release {
+    /// The name in reports.
+    pub name: &'static str,
+    /// True for release 0.3.0.
+    pub is_old: bool,
+    folder: PathBuf,
+}
+
+impl Release {
+    /// Returns this build, followed by release 0.3.0 if `old` names the folder with its `programs`.
+    pub fn list(old: Option<&Path>, programs: &[&str]) -> BenchResult<Vec<Self>> {
+        let mut releases = vec![Self { name: "this build", is_old: false, folder: bin_dir() }];
+        if let Some(folder) = old {
+            if let Some(missing) = programs.iter().find(|program| !folder.join(program).is_file()) {
+                return Err(format!("{} has no {missing}; unpack release 0.3.0 there", folder.display()).into());
+            }
+            releases.push(Self { name: "0.3.0", is_old: true, folder: std::path::absolute(folder)? });
+        }
+        Ok(releases)
+    }
+
+    /// Creates a cluster of this release's servers, without starting it.
+    pub fn cluster(&self, tls: bool) -> Cluster {
+        let server = self.folder.join("lectern-server");
+        let mut cluster = Cluster::bootstrap_with(NODES, tls, Some(server.clone()));
+        cluster.programs = (1..=NODES).map(|node| (node, server.clone())).collect();
+        cluster
+    }
+
+    /// Starts the cluster, and waits until it uses all features of this release.
+    pub fn start(&self, cluster: Cluster) -> Class {
+        let class = Class::with_cluster(cluster);
+        let level = if self.is_old { levels::GIT_HISTORY } else { levels::NEWEST };
+        wait::until("the feature level", TIMEOUT, || {
+            (class.cluster.status()["feature_level"].as_u64()? >= level.into()).then_some(())
+        });
+        class
+    }
+
+    /// Returns `person` with this release's version of `program`.
+    pub fn running(&self, person: &Person, program: &str) -> Person {
+        person.with_program(self.folder.join(program).display().to_string().leak())
+    }
+}
+
+/// Returns a client that uses `token` and starts at `endpoint`.
+pub fn client(endpoint: &str, token: &Secret) -> BenchResult<Client> {
+    Ok(Client::connect(ClientOptions::new([endpoint]).with_token(Some(token.clone())))?)
+}

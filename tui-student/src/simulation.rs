@@ -1,0 +1,165 @@
+//! The full-screen program without a terminal, for benchmarks. It makes the same calls as the real one, and reports
+//! how long the student waited.
+//!
+//! It draws nothing, and keeps no copies of the home and of drafts on disk. That work belongs to the student's machine.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::{Duration, Instant};
+
+use lectern_cli::Session;
+use lectern_proto::v1;
+use lectern_tui_kit::app::Input;
+use lectern_tui_kit::chord::Chord;
+use lectern_tui_kit::headless::Headless;
+use lectern_tui_kit::launch::InitialState;
+use lectern_tui_kit::program::Incoming;
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::screen::{Issued, Work};
+use lectern_tui_kit::shared::account;
+
+use crate::effects::{Effect, Env, Message, SubmitResult};
+use crate::model::Model;
+use crate::program::Student;
+use crate::screens::home::Home;
+
+/// Something that the student can see.
+#[derive(Debug)]
+pub enum Observation {
+    /// A screen got its data after this time.
+    Loaded(Duration),
+    /// The home lists these unread items.
+    Unread(Vec<v1::UnreadItem>),
+    /// The server has saved the draft.
+    DraftSaved {
+        /// The saved text.
+        text: String,
+        /// When the save was sent.
+        sent_at: Instant,
+    },
+    /// The work is submitted, and its receipt is verified.
+    Submitted {
+        /// The submission.
+        submission: Box<v1::Submission>,
+        /// The time from confirming to the receipt.
+        took: Duration,
+    },
+    /// A screen shows this error.
+    Failed(String),
+}
+
+/// Work that is under way.
+enum Pending {
+    Read,
+    LocalRead,
+    Save { text: String },
+    Submit,
+}
+
+/// One student's open program.
+pub struct Simulation {
+    program: Headless<Student>,
+    pending: BTreeMap<RequestId, (Pending, Instant)>,
+    observations: VecDeque<Observation>,
+}
+
+impl Simulation {
+    /// Opens the program on the home screen. Must be called within a Tokio runtime.
+    pub fn open(session: Session) -> Self {
+        let client = session.client().clone();
+        let model = Model::new(account::State::from_session(&session));
+        let initial = InitialState { env: Env::with_copies(session, false), model, first: Home::default() };
+        let (program, issued) = Headless::new(client, initial);
+        let mut simulation = Self { program, pending: BTreeMap::new(), observations: VecDeque::new() };
+        simulation.start(issued);
+        simulation
+    }
+
+    /// Presses a sequence of keys, such as `ctrl-s y`. Panics if a key has no such name.
+    pub fn press(&mut self, keys: &str) {
+        for key in keys.split_whitespace() {
+            let chord: Chord = key.parse().expect("the key has a valid name");
+            self.update(Input::Key(chord.event()));
+        }
+    }
+
+    /// Pastes a text.
+    pub fn paste(&mut self, text: &str) {
+        self.update(Input::Paste(text.into()));
+    }
+
+    /// Returns true while a screen waits for data. Don't close a screen meanwhile, because its read would never end.
+    pub fn is_loading(&self) -> bool {
+        self.pending.values().any(|(work, _)| matches!(work, Pending::Read | Pending::LocalRead))
+    }
+
+    /// Returns what the student sees.
+    pub fn screen(&self) -> String {
+        self.program.screen()
+    }
+
+    /// Runs the program for one step. Nothing is lost if the future is dropped.
+    pub async fn step(&mut self) -> Option<Observation> {
+        if self.observations.is_empty() {
+            let input = self.program.next_input().await;
+            self.observe(&input);
+            self.update(input);
+        }
+        self.observations.pop_front()
+    }
+
+    fn update(&mut self, input: Input<Student>) {
+        let issued = self.program.update(input);
+        self.start(issued);
+    }
+
+    fn start(&mut self, issued: Vec<Issued<Student>>) {
+        for issued in issued {
+            let work = match &issued.work {
+                Work::Program(Effect::Home | Effect::Read(_) | Effect::OpenDraft { .. }) => Some(Pending::Read),
+                Work::Program(Effect::ScanFiles(_)) | Work::Kit(_) => Some(Pending::LocalRead),
+                Work::Program(Effect::SaveDraft { text, .. }) => Some(Pending::Save { text: text.clone() }),
+                Work::Program(Effect::Submit(_)) => Some(Pending::Submit),
+                Work::Program(_) => None,
+            };
+            self.pending.extend(work.map(|work| (issued.request, (work, Instant::now()))));
+            self.program.start(issued);
+        }
+    }
+
+    fn observe(&mut self, input: &Input<Student>) {
+        let observation = match input {
+            Input::Done(request) => match self.pending.remove(request) {
+                Some((Pending::Read, began)) => Some(Observation::Loaded(began.elapsed())),
+                _ => None,
+            },
+            Input::Incoming(Incoming::Message { request, message, .. }) => self.interpret(*request, message),
+            _ => None,
+        };
+        self.observations.extend(observation);
+    }
+
+    fn interpret(&self, request: RequestId, message: &Message) -> Option<Observation> {
+        let failed = |failure: &Failure| Observation::Failed(failure.sentence());
+        Some(match (message, self.pending.get(&request)?) {
+            (Message::Home(Ok(home)), _) => Observation::Unread(home.unread.clone()),
+            (Message::DraftSaved(Ok(_)), (Pending::Save { text }, began)) => {
+                Observation::DraftSaved { text: text.clone(), sent_at: *began }
+            }
+            (Message::HandedIn { outcome: Ok(SubmitResult::Submission(accepted)), .. }, (_, began)) => {
+                let submission = Box::new(accepted.submission.clone());
+                let submitted = Observation::Submitted { submission, took: began.elapsed() };
+                accepted.receipt.as_ref().map_or_else(failed, |_| submitted)
+            }
+            (
+                Message::Home(Err(failure))
+                | Message::Assignment(Err(failure))
+                | Message::Attempts(Err(failure))
+                | Message::ServerDraft(Err(failure))
+                | Message::DraftSaved(Err(failure))
+                | Message::HandedIn { outcome: Err(failure), .. },
+                _,
+            ) => failed(failure),
+            _ => return None,
+        })
+    }
+}
