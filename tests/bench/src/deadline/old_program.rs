@@ -125,7 +125,7 @@ impl OldProgram {
                 let saved = save(session, self.text.clone(), self.revision);
                 self.tasks.spawn(async { saved.await.unwrap_or_else(|error| failed(&error)) });
             }
-            Step::Back => {
+            Step::CloseDraft | Step::Back => {
                 self.screens.pop();
                 self.reload(self.top());
             }

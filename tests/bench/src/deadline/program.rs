@@ -14,7 +14,8 @@ pub enum Step<'a> {
     OpenAssignment,
     OpenDraft,
     Type(&'a str),
-    /// Closes the top screen.
+    CloseDraft,
+    /// Closes any other screen.
     Back,
     OpenFilePicker,
     EnterFolder(&'a Path),
@@ -46,6 +47,8 @@ impl Program {
             Step::OpenAssignment => program.press("enter"),
             Step::OpenDraft => program.press("e"),
             Step::Type(text) => program.paste(text),
+            // The first key only leaves the text field.
+            Step::CloseDraft => program.press("esc esc"),
             Step::Back => program.press("esc"),
             Step::OpenFilePicker => program.press("f"),
             Step::EnterFolder(folder) => {

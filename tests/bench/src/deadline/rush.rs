@@ -28,6 +28,8 @@ const GRACE: Duration = Duration::from_secs(25);
 const SETTLING_TIME: Duration = Duration::from_secs(2);
 /// A class ends early if a tenth of its screens are slow after this time.
 const MIN_TRIAL: Duration = Duration::from_secs(15);
+/// After seeding, the nodes count as idle once they use less than this share of a core.
+const IDLE_CORES: f64 = 0.2;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const CONCURRENT_READS: usize = 32;
 /// The students' files are in memory, so that they don't compete for the nodes' disk.
@@ -41,6 +43,7 @@ pub fn run(runtime: &Runtime, release: &Release, students: u32, length: Duration
     let plan = |(number, person): (u32, Person)| Plan::new(number, students, person.token, folder.path(), length);
     let plans: Vec<Plan> = (0..).zip(people).map(plan).collect::<BenchResult<_>>()?;
     runtime.block_on(warm_caches(&cluster, &plans))?;
+    await_idle(&cluster);
     print_line(&format!("{}, {students} students: set up in {} s", release.name, began.elapsed().as_secs()));
 
     let admin = client(&cluster.endpoint(1), &admin)?;
@@ -111,6 +114,18 @@ async fn warm_caches(cluster: &Cluster, plans: &[Plan]) -> BenchResult<()> {
         }
     }
     Ok(reads.join_all().await.into_iter().try_for_each(|home| home.map(drop))?)
+}
+
+/// Waits until the nodes have indexed and compacted the seeded term, or gives up after `GRACE`.
+fn await_idle(cluster: &Cluster) {
+    let began = Instant::now();
+    while began.elapsed() < GRACE {
+        let before = Usage::read(cluster);
+        std::thread::sleep(SETTLING_TIME);
+        if Usage::read(cluster).since(&before).node_cores < IDLE_CORES {
+            return;
+        }
+    }
 }
 
 /// Posts to the forum at regular times.

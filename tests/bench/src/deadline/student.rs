@@ -166,7 +166,7 @@ impl Student {
 
     async fn submit(&mut self) -> BenchResult<()> {
         let folder = self.plan.work();
-        let leave = if self.plan.types() { Step::Back } else { Step::OpenAssignment };
+        let leave = if self.plan.types() { Step::CloseDraft } else { Step::OpenAssignment };
         for step in [leave, Step::OpenFilePicker, Step::EnterFolder(&folder), Step::ChooseFolder, Step::Submit] {
             self.take(step).await?;
         }
@@ -182,7 +182,7 @@ impl Student {
         self.program.act(step);
         self.depth = match step {
             Step::OpenAssignment | Step::OpenDraft | Step::OpenFilePicker => self.depth + 1,
-            Step::Back => self.depth - 1,
+            Step::CloseDraft | Step::Back => self.depth - 1,
             _ => self.depth,
         };
         self.shown_at = Instant::now();
