@@ -93,6 +93,12 @@ pub const MAX_FILE_BYTES: u64 = 100 * 1024 * 1024;
 /// The maximum number of files in one upload.
 pub const MAX_FILES: usize = 500;
 
+/// The maximum number of files in a `ReadFiles` call.
+pub const PACKED_FILES: usize = 256;
+
+/// The maximum total size of the files in a `ReadFiles` response.
+pub const PACKED_BYTES: u64 = 512 * 1024;
+
 /// The maximum size of all files of one upload, in bytes.
 pub const MAX_UPLOAD_BYTES: u64 = 1024 * 1024 * 1024;
 

@@ -141,11 +141,25 @@ fn only_node_continues_with_a_damaged_upload() {
 
 #[test]
 fn new_upload_replaces_its_damaged_copy() {
+    assert_repaired_by(|class, submit| {
+        class.another_student("grace").run(submit).ok();
+    });
+}
+
+/// An unchanged file is normally not sent again.
+#[test]
+fn submitting_again_replaces_a_damaged_copy() {
+    assert_repaired_by(|class, submit| {
+        class.student.run(submit).ok();
+    });
+}
+
+fn assert_repaired_by(run: impl FnOnce(&mut Class, &[&str])) {
     let mut class = scrubbing_class();
     flip_bit(&largest_file(&class.cluster.data_dir(1).join("state"), ".blob"));
     class.cluster.await_doctor("is damaged");
     let essay = class.cluster.path("essay");
-    class.another_student("grace").run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
+    run(&mut class, &["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]);
     class.cluster.terminate(1);
     class.cluster.start_all();
     let fetched = class.cluster.path("fetched");

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use lectern_client::{Destination, Progress, private_file};
+use lectern_client::{Destination, Progress, SmallFiles, private_file};
 use lectern_proto::v1;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -285,6 +285,8 @@ impl MirrorDir {
         let bytes_received = Arc::new(AtomicU64::new(0));
         let bar = Bar::new("Saving", session.is_json());
         let mut downloads = JoinSet::new();
+        let stored: Vec<&v1::FileRef> = pending.iter().filter_map(|(wanted, ..)| wanted.content.stored()).collect();
+        let mut small_files = SmallFiles::new(session.client(), stored);
         let mut pending = pending.into_iter();
         loop {
             while downloads.len() < MAX_CONCURRENT_DOWNLOADS
@@ -294,12 +296,19 @@ impl MirrorDir {
                 if let Some(folder) = full_path.parent() {
                     fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
                 }
+                let packed = match wanted.content.stored() {
+                    Some(file) => small_files.get(file).await,
+                    None => None,
+                };
                 let (client, bytes_received) = (session.client().clone(), bytes_received.clone());
                 downloads.spawn(async move {
                     let replace = outcome == SyncOutcome::Updated;
-                    let saved = match &wanted.content {
-                        Content::Bytes(bytes) => destination.write(bytes, replace),
-                        Content::Stored(file) => {
+                    let saved = match (&wanted.content, &packed) {
+                        (Content::Bytes(bytes), _) | (_, Some(bytes)) => {
+                            bytes_received.fetch_add(bytes.len() as u64, Ordering::Relaxed);
+                            destination.write(bytes, replace)
+                        }
+                        (Content::Stored(file), None) => {
                             let so_far = AtomicU64::new(0);
                             let progress = |progress: Progress| {
                                 let before = so_far.swap(progress.bytes_done, Ordering::Relaxed);
@@ -344,6 +353,13 @@ impl Drop for MirrorDir {
 }
 
 impl Content {
+    fn stored(&self) -> Option<&v1::FileRef> {
+        match self {
+            Self::Stored(file) => Some(file),
+            Self::Bytes(_) => None,
+        }
+    }
+
     /// Returns a `FileRef` with the content's size and digest.
     fn to_file_ref(&self) -> v1::FileRef {
         match self {

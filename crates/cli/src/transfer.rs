@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use lectern_client::{
-    Destination, LocalFile, NewSubmission, Saved, Stage, SubmitOutcome, declare, submit_work, upload_declared,
+    Destination, LocalFile, NewSubmission, Saved, SmallFiles, Stage, SubmitOutcome, declare, submit_work,
+    upload_declared,
 };
 use lectern_platform::System;
 use lectern_proto::v1;
@@ -120,12 +121,20 @@ pub async fn save_all(downloads: &[Download], force: ForceArg, session: &Session
     }
     let bar = Bar::new("Saving", session.is_json());
     let mut saved = Vec::new();
+    let mut small_files = SmallFiles::new(session.client(), downloads.iter().map(|download| &download.file));
     for (Download { file, path }, destination) in downloads.iter().zip(&destinations) {
         if let Some(folder) = path.parent() {
             std::fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
         }
         let progress = |progress| bar.update(progress);
-        saved.push(lectern_client::save(session.client(), file, destination, force.force, &progress).await?);
+        saved.push(if destination.is_identical_to(file).await? {
+            Saved::AlreadyThere
+        } else if let Some(content) = small_files.get(file).await {
+            destination.write(&content, force.force)?;
+            Saved::Written
+        } else {
+            lectern_client::save(session.client(), file, destination, force.force, &progress).await?
+        });
         if file.executable {
             lectern_client::make_executable(path)?;
         }

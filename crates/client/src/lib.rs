@@ -53,6 +53,7 @@ mod retry;
 mod save;
 mod saved_members;
 mod secret;
+mod small_files;
 mod status_probe;
 mod submit;
 mod tutor;
@@ -80,6 +81,7 @@ pub use profile::{ClusterIds, ClusterTrust, DEFAULT_PROFILE, Identity, Overrides
 pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};
 pub use save::{Destination, Saved, save};
 pub use secret::Secret;
+pub use small_files::SmallFiles;
 pub use status_probe::{StatusProbe, StatusSample, is_replicating};
 pub use submit::{NewPush, NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
 pub use tonic::Code;

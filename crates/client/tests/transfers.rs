@@ -628,3 +628,47 @@ async fn link_is_up_when_the_one_live_node_is_busy() {
     let is_up = link.wait_for(|link| matches!(link, Link::Up { .. }));
     tokio::time::timeout(Duration::from_mins(1), is_up).await.expect("a node has answered").unwrap();
 }
+
+/// Returns references to files that contain their own ids.
+fn small_files(count: usize) -> Vec<v1::FileRef> {
+    let file = |file_id: String| {
+        let digest = blake3::hash(file_id.as_bytes()).as_bytes().to_vec();
+        v1::FileRef { size: file_id.len() as u64, digest, file_id, ..Default::default() }
+    };
+    (0..count).map(|number| file(format!("F{number}"))).collect()
+}
+
+/// Returns the positions of the files that need a download of their own.
+async fn not_packed(cluster: &Cluster, files: &[v1::FileRef]) -> Vec<usize> {
+    let client = cluster.client(&[0]);
+    let mut small = lectern_client::SmallFiles::new(&client, files);
+    let mut left = Vec::new();
+    for (index, file) in files.iter().enumerate() {
+        match small.get(file).await {
+            Some(content) => assert_eq!(content, file.file_id.as_bytes()),
+            None => left.push(index),
+        }
+    }
+    left
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn small_files_are_read_together() {
+    let cluster = Cluster::start(1);
+    let mut files = small_files(300);
+    cluster.world().small_files = files.iter().map(|file| file.file_id.clone()).collect();
+    files[1].size = CHUNK_BYTES as u64 + 1;
+    files[2].digest[0] ^= 1;
+    files[3].file_id = "unreadable".into();
+    // A team's file is listed once for each member.
+    files[299] = files[0].clone();
+    assert_eq!(not_packed(&cluster, &files).await, [1, 2, 3]);
+    assert_eq!(cluster.received::<v1::ReadFilesRequest>().len(), 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn older_server_is_asked_for_small_files_once() {
+    let cluster = Cluster::start(1);
+    assert_eq!(not_packed(&cluster, &small_files(300)).await.len(), 300);
+    assert_eq!(cluster.received::<v1::ReadFilesRequest>().len(), 1);
+}

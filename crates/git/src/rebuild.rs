@@ -11,7 +11,7 @@ use std::io;
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::assignment::accepts_file;
 use lectern_cli::{Error, Result, Session, output, text, zip_file};
-use lectern_client::STARTER_FILE;
+use lectern_client::{STARTER_FILE, SmallFiles};
 use lectern_proto::v1;
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinSet;
@@ -156,13 +156,18 @@ impl<'a> Rebuild<'a> {
 
     /// Downloads files into the repository's scratch folder.
     async fn download(&self, files: &[&v1::FileRef]) -> Result<()> {
+        let mut small_files = SmallFiles::new(self.session.client(), files.to_vec());
         let (mut files, mut downloads) = (files.iter(), JoinSet::new());
         loop {
             while downloads.len() < CONCURRENT_DOWNLOADS
                 && let Some(file) = files.next()
             {
-                let (client, id) = (self.session.client().clone(), file.file_id.clone());
                 let path = self.repository.scratch().join(local_name(file));
+                if let Some(content) = small_files.get(file).await {
+                    fs::write(&path, content).map_err(|error| Error::io(path, error))?;
+                    continue;
+                }
+                let (client, id) = (self.session.client().clone(), file.file_id.clone());
                 downloads.spawn(async move { lectern_client::download(&client, &id, &path, true, &|_| {}).await });
             }
             let Some(done) = downloads.join_next().await else { return Ok(()) };

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use lectern_cli::{Error, zip_file};
-use lectern_client::{Client, now_ms, v1};
+use lectern_client::{Client, SmallFiles, now_ms, v1};
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS};
 use lectern_runner::{History, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work};
 use tokio::sync::OnceCell;
@@ -278,20 +278,25 @@ impl Worker {
         Ok((commit, self.download_files(&packs, Some(&uncached.path().join("download"))).await?))
     }
 
-    /// Downloads files into a scratch folder, keeping their names. Each file is first downloaded to `temporary`, or to
-    /// the cache if `temporary` is `None`.
+    /// Downloads files into a scratch folder, keeping their names. If `temporary` is `None`, they go through the cache.
+    /// Otherwise small files arrive together, and each large one is first downloaded to `temporary`.
     async fn download_files(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<ScratchDir, Verdict> {
         let state = self.runner.state();
         let folder = state.create_scratch().map_err(runner_failure)?;
+        let mut small_files = SmallFiles::new(&self.client, if temporary.is_some() { files } else { &[] });
         for file in files {
             let Some(name) = safe_relative_path(&file.name) else {
                 return Err(Verdict::TestsFailed(format!("`{}` is no path within a folder", file.name)));
             };
-            let downloaded = match temporary {
-                Some(path) => downloads::fetch(&self.client, file, path).await.map(|()| path.to_owned()),
-                None => self.downloads.get(&self.client, file).await,
+            let content = if let Some(content) = small_files.get(file).await {
+                content
+            } else {
+                let downloaded = match temporary {
+                    Some(path) => downloads::fetch(&self.client, file, path).await.map(|()| path.to_owned()),
+                    None => self.downloads.get(&self.client, file).await,
+                };
+                std::fs::read(downloaded.map_err(classify_download_error)?).map_err(runner_failure)?
             };
-            let content = std::fs::read(downloaded.map_err(classify_download_error)?).map_err(runner_failure)?;
             let path = folder.path().join(name);
             if let Some(parent) = path.parent() {
                 state.create_folder(parent).map_err(runner_failure)?;

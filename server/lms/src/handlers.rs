@@ -16,6 +16,8 @@ pub(crate) use crate::clock::{advance, raise_feature_level};
 pub use crate::requests::activity::*;
 #[doc(no_inline)]
 pub use crate::requests::course_base::*;
+#[doc(no_inline)]
+pub use crate::requests::files::read_files;
 pub(crate) use crate::requests::notifications::mark_read;
 #[doc(no_inline)]
 pub use crate::requests::{

@@ -181,6 +181,7 @@ impl Scene {
             // `ReadFilePages` and `Download` both check permissions with `open_file`.
             all.push(("ReadFilePagesRequest", Box::new(move |view| Ok(files::open_file(view, id)?.encode_to_vec()))));
         }
+        ask!(files::read_files, ReadFilesRequest { file_ids: self.file_ids.clone() });
         for upload_id in self.upload_ids.iter().cloned() {
             ask!(uploads::get_upload, GetUploadRequest { upload_id: upload_id });
         }

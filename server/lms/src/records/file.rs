@@ -4,6 +4,7 @@ use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
 
 use crate::store::keys::key1;
+use crate::store::tables::Table;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns the user ids of the file's submitter and their team members.
@@ -26,4 +27,10 @@ pub fn file_ref(store: &dyn Store, file_id: &str) -> StoreResult<v1::FileRef> {
 /// Returns the API references to the given files, in the same order.
 pub fn file_refs(store: &dyn Store, file_ids: &[String]) -> StoreResult<Vec<v1::FileRef>> {
     file_ids.iter().map(|id| file_ref(store, id)).collect()
+}
+
+/// Returns a chunk, unless this node's copy is unreadable or damaged. Nodes can differ in this, so commands must not
+/// call it.
+pub(crate) fn intact_chunk(store: &dyn Store, digest: &[u8]) -> Option<Vec<u8>> {
+    store.get(Table::Chunks, digest).ok().flatten().filter(|chunk| blake3::hash(chunk).as_bytes() == digest)
 }

@@ -1,14 +1,14 @@
 //! Access control for reading stored files.
 
 use lectern_proto::internal::v1::{AssignmentRecord, FileRecord, FileUse};
-use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_proto::{CHUNK_BYTES, PACKED_BYTES, PACKED_FILES, PUBLIC_TESTS, v1};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{anonymous, assignment, document, file, git_history};
 use crate::requests::{checks, feedback, materials};
 use crate::store::keys::{key1, key2};
-use crate::store::refusal::{Reason, Result};
+use crate::store::refusal::{Failure, Reason, Result};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
@@ -48,6 +48,30 @@ pub fn open_download(view: &View<'_>, file_id: &str) -> Result<Download> {
     Ok(Download { file, content })
 }
 
+/// Returns the contents of small files. Leaves out any file that it can't return, because `Download` explains why.
+pub fn read_files(view: &View<'_>, request: &v1::ReadFilesRequest) -> Result<v1::ReadFilesResponse> {
+    view.actor.user()?;
+    let mut files = Vec::new();
+    let mut room = PACKED_BYTES;
+    for file_id in request.file_ids.iter().take(PACKED_FILES) {
+        let download = match open_download(view, file_id) {
+            Ok(download) if download.file.size <= room.min(CHUNK_BYTES as u64) => download,
+            Ok(_) | Err(Failure::Refused(_)) => continue,
+            Err(error) => return Err(error),
+        };
+        room -= download.file.size;
+        let data = match download.content {
+            Content::Redacted => Some(read_redacted(view, file_id)?),
+            Content::Chunks(digests) => match digests.first() {
+                Some(only) => file::intact_chunk(view.store, only),
+                None => Some(Vec::new()),
+            },
+        };
+        files.extend(data.map(|data| v1::FileContent { file_id: file_id.clone(), data }));
+    }
+    Ok(v1::ReadFilesResponse { files })
+}
+
 /// Returns the bytes of a download whose content is [`Content::Redacted`].
 pub fn read_redacted(view: &View<'_>, file_id: &str) -> Result<Vec<u8>> {
     Ok(document::redacted_content(view.store, &open_file(view, file_id)?)?)
@@ -74,7 +98,7 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     };
     let access = match open_course(view.store, view.actor, &file.course_id) {
         Ok(access) => access,
-        Err(crate::store::refusal::Failure::Refused(refusal)) if refusal.reason == Reason::NotFound => {
+        Err(Failure::Refused(refusal)) if refusal.reason == Reason::NotFound => {
             return if is_own_work(view, &file)? { Ok(file) } else { Err(not_found().into()) };
         }
         Err(failure) => return Err(failure),

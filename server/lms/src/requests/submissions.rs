@@ -23,7 +23,7 @@ use crate::records::{admission, assignment, attempt_lock, late_terms, submission
 use crate::requests::extensions;
 use crate::requests::uploads::{self, NewSession};
 use crate::rules::new_attempt::Work;
-use crate::rules::{late_cost, pushes, stored_files, team_work, usage};
+use crate::rules::{late_cost, pushes, reused_files, stored_files, team_work, usage};
 use crate::store::keys::{key1, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
@@ -68,6 +68,7 @@ pub(crate) fn pledge(tx: &mut Tx<'_, '_>, request: &v1::PledgeRequest) -> Result
             files: &request.files,
         },
     )?;
+    let session = reused_files::add_to(tx, session)?;
     let session = pushes::add(tx, &target.access.course, session, request.push.as_ref())?;
     let pledge = PledgeRecord {
         course_id: target.assignment.course_id.clone(),

@@ -5,7 +5,7 @@
 //!   extended while chunks keep arriving.
 //! * Every chunk must be uploaded in full *to this session*. Knowing a digest is not enough, so a student can't use the
 //!   digest on someone else's receipt to claim that person's work. Identical chunks are stored once, but clients can't
-//!   observe this.
+//!   observe this. The one exception is a student's own previous attempt (`rules/reused_files.rs`).
 //! * The declared file sizes count against the quotas as soon as the session opens (`usage.rs`).
 //!
 //! `rules/stored_files.rs` turns a complete session into files.
@@ -18,7 +18,7 @@ use lectern_proto::v1::{self, FileDeclaration};
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Tx, View};
 use crate::records::file_tree::{chaining_value, chunk_count, chunk_length};
-use crate::records::{dates, file_names, upload};
+use crate::records::{dates, file, file_names, upload};
 use crate::rules::{schedule, stored_files, usage};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::{Failure, Result, refuse};
@@ -112,7 +112,13 @@ fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::Packed
     check_chunk(declaration, chunk, tx.chunk_is_checked)?;
     let key = key3(&session.upload_id, chunk.file_index, chunk.chunk_index);
     match tx.store.record(tables::UploadChunks, &key)? {
-        Some(stored) if stored.digest == chunk.digest => Ok(false),
+        Some(stored) if stored.digest == chunk.digest => {
+            if stored.reused {
+                // The client sends a reused chunk if a node has found its copy damaged.
+                tx.put_raw(tables::Chunks, stored.digest, chunk.data.to_vec());
+            }
+            Ok(false)
+        }
         Some(_) => refuse(because::chunk_changed(&chunk.chunk_index, &declaration.name)),
         None => {
             session.stored_chunks[file_index] += 1;
@@ -123,10 +129,20 @@ fn add_chunk(tx: &mut Tx<'_, '_>, session: &mut UploadRecord, chunk: &v1::Packed
     }
 }
 
-/// Returns one of the caller's sessions, with the chunks that are still missing.
+/// Returns one of the caller's sessions, with the chunks that are still missing. These include reused chunks whose copy
+/// on this node is damaged, so that new work never depends on such a copy.
 pub fn get_upload(view: &View<'_>, request: &v1::GetUploadRequest) -> Result<v1::GetUploadResponse> {
     let session = find_own(view.store, view.actor.user()?.user_id.as_str(), &request.upload_id)?;
-    Ok(v1::GetUploadResponse { upload: Some(upload::to_proto(view.store, &session)?) })
+    let mut upload = upload::to_proto(view.store, &session)?;
+    for (key, chunk) in upload::chunks(view.store, &session)? {
+        if chunk.reused
+            && file::intact_chunk(view.store, &chunk.digest).is_none()
+            && let ([file_index, chunk_index], []) = key[session.upload_id.len()..].as_chunks::<4>()
+        {
+            upload.files[u32::from_be_bytes(*file_index) as usize].missing.push(u32::from_be_bytes(*chunk_index));
+        }
+    }
+    Ok(v1::GetUploadResponse { upload: Some(upload) })
 }
 
 /// Returns one of the caller's sessions. Refuses if it has expired.
@@ -267,6 +283,7 @@ fn store_chunk(
     let chunk = UploadChunkRecord {
         digest: request.digest.clone(),
         chaining_value: chaining_value(request.chunk_index, &request.data).to_vec(),
+        reused: false,
     };
     tx.put(tables::UploadChunks, key, &chunk);
     tx.put_raw(tables::ChunkHolds, key2(&*chunk.digest, &session.upload_id), Vec::new());

@@ -27,6 +27,7 @@ pub(crate) mod quizzes;
 pub(crate) mod reach;
 pub(crate) mod recorded_texts;
 pub(crate) mod retention;
+pub(crate) mod reused_files;
 pub(crate) mod rubrics;
 pub(crate) mod saved_grades;
 pub(crate) mod schedule;

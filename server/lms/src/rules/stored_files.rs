@@ -153,6 +153,8 @@ fn is_held(store: &dyn Store, digest: &[u8]) -> StoreResult<bool> {
 fn check_digest(declaration: &FileDeclaration, chunks: &[(Vec<u8>, UploadChunkRecord)]) -> Result<()> {
     let digest = match chunks {
         [] => blake3::hash(&[]).as_bytes().to_vec(),
+        // The whole file was reused, because it has the declared digest.
+        [(_, first), ..] if first.reused => return Ok(()),
         [(_, only)] => only.digest.clone(),
         _ => {
             let values = chunks.iter().map(|(_, chunk)| <[u8; 32]>::try_from(&*chunk.chaining_value));

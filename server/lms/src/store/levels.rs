@@ -130,6 +130,10 @@ pub const ADAPTIVE_TUTOR: u32 = 10;
 pub const TUTOR_CHAT: u32 = 11;
 /// From this level, one command can carry several chunks, and an uploaded chunk replaces the stored copy.
 pub const PACKED_CHUNKS: u32 = 11;
+/// From this level, a pledge reuses the unchanged files of the student's previous attempt.
+pub const REUSED_FILES: u32 = 11;
+/// From this level, the records of who opened a deleted material are deleted in batches.
+pub const BATCHED_OPENINGS: u32 = 11;
 /// From this level, students can join a team that has saved a draft, until the team submits.
 pub const JOIN_AFTER_DRAFT: u32 = 10;
 /// From this level, students can run the public tests on a runner.

@@ -14,6 +14,9 @@ pub const TEXT_BYTES: u64 = 1024 * 1024;
 pub const FILE_BYTES: u64 = lectern_proto::MAX_FILE_BYTES;
 /// Maximum total size of an upload. This limit bounds the cost of finishing or discarding an upload.
 pub const UPLOAD_BYTES: u64 = lectern_proto::MAX_UPLOAD_BYTES;
+/// Maximum total size of the files that an upload takes from the previous attempt. This limit bounds the cost of
+/// verifying their stored copies.
+pub const REUSED_BYTES: u64 = 128 * 1024 * 1024;
 /// Maximum number of files in an upload.
 pub const FILES_PER_UPLOAD: usize = lectern_proto::MAX_FILES;
 /// Maximum size of a file name, including its path within a submitted directory.
