@@ -46,6 +46,8 @@
 
 mod access;
 mod apply;
+#[cfg(test)]
+mod class_size_tests;
 mod clock;
 #[cfg(test)]
 mod fixture;
@@ -55,6 +57,8 @@ mod fixture_files;
 mod fixture_late;
 #[cfg(test)]
 mod fixture_outline;
+#[cfg(test)]
+mod fixture_probe;
 pub mod handlers;
 pub mod jobs;
 #[cfg(test)]
@@ -85,6 +89,6 @@ pub use store::paging::PageRequest;
 pub use store::refusal::{Failure, Reason, Refusal, Result, refuse};
 pub use store::tables::{ALL_TABLES, Table};
 pub use store::{
-    Order, Rows, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits, lookup, memory, prefix_end,
-    record_body, shapes, validate, words,
+    Order, Rows, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits, lookup, memo, memory,
+    prefix_end, record_body, shapes, validate, words,
 };

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
+use lectern_lms::memo::Memos;
 use lectern_lms::{Change, Order, Rows, Store, StoreError, Table};
 use rocksdb::checkpoint::Checkpoint;
 use rocksdb::{
@@ -71,6 +72,7 @@ pub struct StateDb {
     /// The index of the last applied entry.
     pub(super) applied: AtomicU64,
     pub(super) record_cache: RecordCache,
+    memos: Memos,
     /// The fraction of blob files that each compaction garbage-collects, in millionths.
     pub(super) blob_gc_cutoff: AtomicU64,
     /// The number of reads that hit corruption since the last clean scrub.
@@ -115,7 +117,9 @@ impl StateDb {
         let (path, caches) = (path.to_path_buf(), caches.clone());
         let (applied, record_cache, blob_gc_cutoff) = (AtomicU64::new(0), RecordCache::new(), AtomicU64::new(0));
         let (damaged_reads, chunk_writes) = (AtomicU64::new(0), Mutex::default());
-        let mut state = Self { db, path, caches, applied, record_cache, blob_gc_cutoff, damaged_reads, chunk_writes };
+        let memos = Memos::default();
+        let mut state =
+            Self { db, path, caches, applied, record_cache, memos, blob_gc_cutoff, damaged_reads, chunk_writes };
         *state.applied.get_mut() = state.meta()?.index;
         Ok(state)
     }
@@ -171,6 +175,7 @@ impl StateDb {
     pub fn write(&self, write: &StateWrite) -> Result<(), StoreProblem> {
         let index = write.meta.index;
         self.record_cache.before_write(&write.changes, index);
+        self.memos.before_write(&write.changes, index);
         self.write_batch(write)?;
         self.record_cache.after_write(&write.changes, index);
         self.applied.store(index, Ordering::SeqCst);
@@ -420,6 +425,10 @@ impl Store for StateRead<'_> {
         let rows = rocks_scan::rows(cursor, order, limit).map_err(|error| self.failed(&error))?;
         self.state.record_cache.insert_rows(&range, &rows, self.applied);
         Ok(rows)
+    }
+
+    fn memos(&self) -> Option<(&Memos, u64)> {
+        Some((&self.state.memos, self.applied))
     }
 }
 

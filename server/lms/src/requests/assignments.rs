@@ -490,7 +490,12 @@ fn describe_anonymity(settings: &v1::AssignmentSettings) -> Words {
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, assignment: AssignmentRecord) -> Result<v1::Assignment> {
-    let former = FormerStudents::for_caller(view.store, access)?;
+    // Finding the former students takes a scan of the class, which an assignment without work doesn't need.
+    let has_counts = access.is_staff() && {
+        let counts = assignment_counts::of(view.store, &assignment.assignment_id)?;
+        counts.submitted > 0 || counts.graded > 0 || counts.posted > 0
+    };
+    let former = if has_counts { FormerStudents::for_caller(view.store, access)? } else { FormerStudents::default() };
     let section_view = SectionView::for_caller(view.store, access)?;
     to_proto_with(view, access, assignment, section_view.as_ref(), &former, &mut Headcount::default())
 }

@@ -1,27 +1,26 @@
 //! The home page: the caller's courses, due work, unread items and latest grades, all read from one consistent view of
 //! the state.
 
-use lectern_proto::internal::v1::AssignmentRecord;
-use lectern_proto::v1::{self, CourseState, HomeCourse};
+mod due;
+mod standing;
 
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1::{self, HomeCourse};
+
+use self::standing::{Standing, Unread};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::access::enrollment;
-use crate::records::assignment::{self, points_possible};
-use crate::records::course_totals::{self, Ledger};
-use crate::records::quizzes::{attempt, quiz};
+use crate::records::course_totals::Ledger;
 use crate::records::section_view::SectionView;
-use crate::records::{dates, grade, late_work, submission, term};
-use crate::requests::checks::summary;
-use crate::requests::{announcements, drafts, extensions, invitations, notifications, regrades, threads};
+use crate::records::{assignment, term};
+use crate::requests::{announcements, extensions, invitations, notifications, regrades, threads};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Failure, Result};
 use crate::store::{Order, Store, StoreExt, tables};
 
 /// The maximum number of courses to show. The most recent ones are kept.
 const MAX_COURSES: usize = 100;
-/// The maximum number of due items to show.
-const MAX_DUE: usize = 20;
 /// The maximum number of grades to show.
 const MAX_GRADES: usize = 10;
 /// The maximum number of unread items to show, such as threads and announcements.
@@ -34,6 +33,7 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
     let user = view.actor.user()?;
     let mut home =
         v1::GetHomeResponse { now_ms: view.now_ms, user: Some(user.clone()), ..v1::GetHomeResponse::default() };
+    let mut standings = Vec::new();
     for course_id in enrollment::courses_of(view.store, &user.user_id, MAX_COURSES)? {
         let access = match CourseAccess::open(view.store, view.actor, &course_id) {
             Ok(access) if access.enrollment.is_some() => access,
@@ -43,20 +43,16 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
             }
             Err(error) => return Err(error),
         };
-        let ledger = Ledger::open(view.store, &access.course.course_id)?;
-        let assignments = assignment::only_visible(view.store, &access, ledger.assignments.clone())?;
-        let mut course = course_summary(view, &access, &assignments, &mut home.unread)?;
-        let unread = notifications::unread(view, &access, &assignments)?;
-        course.unread_notifications = u32::try_from(unread.len()).unwrap_or(u32::MAX);
-        if access.is_student() {
-            home.unread.extend(unread);
-            add_student_items(view, &access, ledger, &mut course, &mut home)?;
-        }
-        home.courses.push(course);
+        let standing = access.is_student().then(|| Standing::of_caller(view, &access)).transpose()?;
+        home.courses.push(course_summary(view, &access, standing.as_deref(), &mut home.unread)?);
+        standings.extend(standing.map(|standing| (access, standing)));
     }
-    // Work without a due date is sorted by its closing date. Work with neither date comes last.
-    home.due.sort_by_key(|item| item.due_at_ms.or(item.lock_at_ms).unwrap_or(i64::MAX));
-    home.due.truncate(MAX_DUE);
+    let mut candidates = Vec::new();
+    for (access, standing) in &standings {
+        candidates.extend(standing.due.iter().map(|candidate| (access, candidate)));
+        home.grades.extend_from_slice(&standing.grades);
+    }
+    home.due = due::soonest(view, candidates)?;
     home.grades.sort_by_key(|grade| std::cmp::Reverse(grade.posted_at_ms));
     home.grades.truncate(MAX_GRADES);
     home.unread.sort_by_key(|item| std::cmp::Reverse(item.at_ms));
@@ -64,14 +60,14 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
     Ok(home)
 }
 
+/// Summarises a course, and adds its newest unread items to `unread`. Only students have a `standing`.
 fn course_summary(
     view: &View<'_>,
     access: &CourseAccess,
-    assignments: &[AssignmentRecord],
+    standing: Option<&Standing>,
     unread: &mut Vec<v1::UnreadItem>,
 ) -> Result<HomeCourse> {
-    let counts = threads::counts(view, access)?;
-    let announcements = announcements::unread(view, access)?;
+    let counts = threads::counts(view, access, MAX_UNREAD)?;
     let mut course = HomeCourse {
         course_id: access.course.course_id.clone(),
         state: access.course.state,
@@ -80,19 +76,34 @@ fn course_summary(
         code: access.course.code.clone(),
         title: access.course.title.clone(),
         my_type: u32::try_from(i32::from(access.enrollment_type())).unwrap_or(0),
-        unread_announcements: u32::try_from(announcements.len()).expect("the announcement scan is bounded"),
         unread_messages: counts.unread_messages,
         term: term::find(view.store, &access.course.term)?,
         done: access.has_completed(),
         ..HomeCourse::default()
     };
-    unread.extend(announcements);
-    unread.extend(counts.unread);
+    if let Some(standing) = standing {
+        course.unread_announcements = standing.announcements.count;
+        course.unread_notifications = standing.notifications.count;
+        course.current_score = standing.current_score;
+        course.current_possible = standing.current_possible;
+        course.current_percent = standing.current_percent;
+        unread.extend_from_slice(&standing.announcements.newest);
+        unread.extend(counts.unread);
+        unread.extend_from_slice(&standing.notifications.newest);
+    } else {
+        let announcements = Unread::of(announcements::unread(view, access)?);
+        course.unread_announcements = announcements.count;
+        course.unread_notifications = Unread::of(notifications::unread(view, access, &[])?).count;
+        unread.extend(announcements.newest);
+        unread.extend(counts.unread);
+    }
     if access.is_staff() {
+        let published = Ledger::open(view.store, &access.course.course_id)?.assignments;
+        let assignments = assignment::only_visible(view.store, access, published)?;
         course.open_threads = counts.open_threads;
         course.needs_grading = match SectionView::for_caller(view.store, access)? {
-            Some(sections) => sections.needs_grading(assignments),
-            None => needs_grading(view.store, assignments)?,
+            Some(sections) => sections.needs_grading(&assignments),
+            None => needs_grading(view.store, &assignments)?,
         };
         let regrades = regrades::counts(view, access)?;
         (course.open_regrades, course.my_regrades) = (regrades.open, regrades.mine);
@@ -119,105 +130,15 @@ fn needs_grading(store: &dyn Store, assignments: &[AssignmentRecord]) -> Result<
     Ok(u32::try_from(waiting).expect("the count is at most MAX_COUNTED"))
 }
 
-/// Adds a student's current score, posted grades and due work to the home page. Due work is only added while the course
-/// is running.
-fn add_student_items(
-    view: &View<'_>,
-    access: &CourseAccess,
-    mut ledger: Ledger,
-    course: &mut HomeCourse,
-    home: &mut v1::GetHomeResponse,
-) -> Result<()> {
-    let marks = grade::posted_marks(view.store, &ledger, &access.course.course_id, view.actor.user_id())?;
-    let late_work = late_work::pending_assignment_ids(view.store, &access.course.course_id, view.actor.user_id())?;
-    let totals = ledger.totals(&marks);
-    (course.current_score, course.current_possible, ..) = course_totals::sums(&totals);
-    // Omit a total that comes from the calculated column `score`, because it might not be a percentage.
-    let total = ledger.total(&totals, None);
-    course.current_percent = total.current.filter(|_| !total.is_score);
-    for assignment in &ledger.assignments {
-        if !assignment::is_visible(view.store, access, assignment)? {
-            continue;
-        }
-        let grade = grade::grade(view.store, &assignment.assignment_id, view.actor.user_id())?;
-        let grade = grade.filter(|grade| grade.posted);
-        if access.course.state() == CourseState::Available && !access.has_completed() {
-            let due = due_item(view, access, assignment, late_work.contains(&assignment.assignment_id))?;
-            home.due.extend(due.map(|due| v1::DueItem { score: grade.as_ref().map(grade::score), ..due }));
-        }
-        if let Some(posted) = grade {
-            home.grades.push(v1::HomeGrade {
-                assignment_id: assignment.assignment_id.clone(),
-                course_slug: access.course.slug.clone(),
-                assignment_slug: assignment.slug.clone(),
-                title: assignment::title(assignment).into(),
-                score: grade::score(&posted),
-                points_possible: points_possible(assignment),
-                posted_at_ms: posted.posted_at_ms.unwrap_or(posted.graded_at_ms),
-            });
-        }
-    }
-    Ok(())
-}
-
-/// Returns an assignment's entry for the caller's list of due work, or `None` if it doesn't belong there.
-///
-/// Unless the caller is excused, an assignment is listed if:
-///
-/// * it is due in the future,
-/// * it is a quiz that the caller is currently taking, or
-/// * it still accepts submissions and the caller hasn't submitted.
-///
-/// An assignment with a pending late-work request (`has_pending_late_work`) stays listed after the assignment closes.
-fn due_item(
-    view: &View<'_>,
-    access: &CourseAccess,
-    assignment: &AssignmentRecord,
-    has_pending_late_work: bool,
-) -> Result<Option<v1::DueItem>> {
-    let (id, user_id) = (&assignment.assignment_id, view.actor.user_id());
-    let Some(settings) = &assignment.settings else { return Ok(None) };
-    let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
-    if dates.excused {
-        return Ok(None);
-    }
-    let taking_quiz = quiz::is_quiz(assignment) && attempt::has_open_attempt(view.store, id, user_id)?;
-    let is_upcoming = taking_quiz || dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= view.now_ms);
-    let is_closed = dates.is_past_lock(view.now_ms) && !has_pending_late_work;
-    if !is_upcoming && (is_closed || !dates::takes_submissions(settings)) {
-        return Ok(None);
-    }
-    let submitted = submission::attempts_used(view.store, id, user_id)? > 0;
-    if !is_upcoming && submitted {
-        return Ok(None);
-    }
-    let uploading = submission::is_uploading(view, id, user_id)?;
-    Ok(Some(v1::DueItem {
-        assignment_id: id.clone(),
-        unlock_at_ms: dates.unlock_at_ms,
-        points_possible: points_possible(assignment),
-        course_slug: access.course.slug.clone(),
-        assignment_slug: assignment.slug.clone(),
-        title: assignment::title(assignment).into(),
-        due_at_ms: dates.due_at_ms,
-        lock_at_ms: dates.lock_at_ms,
-        submitted,
-        missing: !submitted && !uploading && !taking_quiz && dates.is_missing(settings, view.now_ms),
-        has_draft: drafts::has_any(view.store, id, user_id)?,
-        uploading,
-        score: None,
-        under_way: taking_quiz,
-        late_work_waits: has_pending_late_work,
-        tests: if submitted { summary::of_caller(view, &access.course.slug, assignment)? } else { None },
-    }))
-}
+#[cfg(test)]
+mod growth_tests;
 
 #[cfg(test)]
 mod tests {
     use lectern_proto::internal::v1::{ExtensionRequestRecord, command::Body};
     use lectern_proto::{
         POINT,
-        v1::{EnrollmentType, ExtensionState, GetHomeRequest, ThreadVisibility},
+        v1::{CourseState, EnrollmentType, ExtensionState, GetHomeRequest, ThreadVisibility},
     };
 
     use crate::fixture::{Class, HOUR_MS};

@@ -20,7 +20,7 @@ use crate::records::former_students::FormerStudents;
 use crate::records::section_view::SectionView;
 use crate::records::{dates, document};
 use crate::requests::{files, uploads};
-use crate::rules::{schedule, stored_files};
+use crate::rules::{purge, schedule, stored_files};
 use crate::store::hex::to_hex;
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::PageRequest;
@@ -200,10 +200,9 @@ pub(crate) fn delete_material(
     stored_files::delete_file(tx, &material.file_id)?;
     tx.delete(tables::Materials, key2(course_id, id));
     tx.delete(tables::MaterialsBySlug, key2(course_id, &material.slug));
+    let is_batched = tx.context.feature_level >= levels::BATCHED_OPENINGS;
     let opened = material.opened_count as usize;
-    for (key, _) in tx.store.prefix(tables::MaterialsOpened, &key2(course_id, id), None, Order::Ascending, opened)? {
-        tx.delete(tables::MaterialsOpened, key);
-    }
+    purge::delete_openings(tx, course_id, id, if is_batched { purge::OPENINGS_PER_BATCH } else { opened })?;
     let audience = audience(tx, &material)?;
     tx.event(EventKind::Material, course_id, id, audience);
     Ok(v1::DeleteMaterialResponse {})
@@ -261,6 +260,18 @@ pub(crate) fn released_after(
     access: &CourseAccess,
     since_ms: i64,
 ) -> StoreResult<Vec<(MaterialRecord, i64)>> {
+    let dated = release_times(view, access)?.into_iter();
+    let mut released = Vec::new();
+    for (material, at_ms) in dated.filter(|(_, at_ms)| since_ms < *at_ms && *at_ms <= view.now_ms) {
+        if pictures::key_of(view.store, &material)?.is_none() || view.store.feature_level()? < levels::HIDDEN_MATERIAL {
+            released.push((material, at_ms));
+        }
+    }
+    Ok(released)
+}
+
+/// Returns all of the course's materials, each with the time at which it was or will be released.
+pub(crate) fn release_times(view: &View<'_>, access: &CourseAccess) -> StoreResult<Vec<(MaterialRecord, i64)>> {
     let modules = modules(view.store, &access.course)?;
     let module_times: BTreeMap<&str, i64> =
         modules.iter().filter_map(|module| Some((&*module.module_id, module.release_at_ms?))).collect();
@@ -271,13 +282,7 @@ pub(crate) fn released_after(
         let at_ms = material.created_at_ms.max(release_at_ms.unwrap_or(0));
         (material, at_ms)
     });
-    let mut released = Vec::new();
-    for (material, at_ms) in dated.filter(|(_, at_ms)| since_ms < *at_ms && *at_ms <= view.now_ms) {
-        if pictures::key_of(view.store, &material)?.is_none() || view.store.feature_level()? < levels::HIDDEN_MATERIAL {
-            released.push((material, at_ms));
-        }
-    }
-    Ok(released)
+    Ok(dated.collect())
 }
 
 /// Returns the material named in a `ReadPages` request, along with its file.
@@ -443,7 +448,11 @@ pub fn kind_of(file_name: &str) -> MaterialKind {
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, material: MaterialRecord) -> Result<v1::Material> {
-    let former = FormerStudents::for_caller(view.store, access)?;
+    // Finding the former students takes a scan of the class, which a material that nobody has opened doesn't need.
+    let former = match material.opened_count {
+        0 => FormerStudents::default(),
+        _ => FormerStudents::for_caller(view.store, access)?,
+    };
     Ok(to_proto_with(view, access, material, SectionView::for_caller(view.store, access)?.as_ref(), &former)?)
 }
 

@@ -134,7 +134,10 @@ fn collect_notifications(view: &View<'_>, course: &str) -> Result<Vec<Notificati
 
 fn add_course(view: &View<'_>, access: &CourseAccess, found: &mut Vec<Notification>) -> Result<()> {
     let since_ms = view.now_ms - MAX_AGE_MS;
-    let threads = threads::counts(view, access)?.unread.into_iter().map(|it| Notification {
+    let mut threads = threads::counts(view, access, usize::MAX)?.unread;
+    // This order decides which threads "mark all as read" marks first, so it is part of apply.
+    threads.sort_by_key(|it| std::cmp::Reverse(it.thread_number));
+    let threads = threads.into_iter().map(|it| Notification {
         id: format!("thread-{}/{}", it.course_slug, it.thread_number),
         kind: NotificationKind::Message.into(),
         unread: true,

@@ -17,6 +17,7 @@
 //! * Staff can publish a question with its answer, so that the tutor can show the answer to students
 //!   (`threads/published.rs`).
 
+mod counts;
 pub(crate) mod guarded;
 pub(crate) mod moderation;
 pub(crate) mod published;
@@ -40,14 +41,13 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
+pub(crate) use counts::counts;
 pub use guarded::guard_answer;
 pub(crate) use moderation::{hide_message, make_thread_private};
 pub(crate) use tutor::{answer_as_tutor, ask_instructor, endorse_answer};
 
 /// The maximum number of messages in a thread.
 const MAX_MESSAGES: u32 = 5_000;
-/// Only this many of a course's newest threads are examined when counting unread messages and open threads.
-const MAX_COUNTED_THREADS: usize = 1_000;
 
 pub(crate) fn create_thread(
     tx: &mut Tx<'_, '_>,
@@ -223,44 +223,6 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, number: u64,
     Ok(())
 }
 
-/// The caller's counts of unread messages and open threads, shown on the home page. Only a course's newest threads are
-/// counted.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Counts {
-    /// The number of visible messages that the caller hasn't read.
-    pub unread_messages: u32,
-    /// The number of visible threads that are waiting for the staff.
-    pub open_threads: u32,
-    /// The threads that have unread messages.
-    pub unread: Vec<v1::UnreadItem>,
-}
-
-/// Counts the caller's unread messages and the open threads in a course.
-pub(crate) fn counts(view: &View<'_>, access: &CourseAccess) -> Result<Counts> {
-    let mut counts = Counts::default();
-    let prefix = key1(&access.course.course_id);
-    let threads = view.store.records(tables::Threads, &prefix, None, Order::Descending, MAX_COUNTED_THREADS)?;
-    for (_, thread) in &threads {
-        if !may_see(view, access, thread)? {
-            continue;
-        }
-        let unread = moderation::unread_count(thread, last_read(view, thread)?);
-        if unread > 0 {
-            counts.unread_messages += unread;
-            counts.unread.push(v1::UnreadItem {
-                course_slug: access.course.slug.clone(),
-                thread_number: thread.number,
-                title: thread.title.clone(),
-                at_ms: thread.updated_at_ms,
-                count: unread,
-                ..v1::UnreadItem::default()
-            });
-        }
-        counts.open_threads += u32::from(waits_for_staff(thread));
-    }
-    Ok(counts)
-}
-
 /// Returns true if the thread needs a staff reply, or has a tutor answer that needs approval.
 fn waits_for_staff(thread: &ThreadRecord) -> bool {
     // Regrade requests are counted separately, in `regrades.rs`.
@@ -349,15 +311,25 @@ fn set_read(tx: &mut Tx<'_, '_>, thread: &ThreadRecord, through: u32) {
     tx.put_raw(tables::ThreadReads, key, through.to_be_bytes().to_vec());
 }
 
-/// Returns the number of the last message that the caller has read. For staff, a chat with the tutor counts as read
-/// until the student asks for a person or an answer needs approval.
+/// Returns the number of the last message that counts as read by the caller.
 fn last_read(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
+    if is_others_chat(view, thread)? { Ok(thread.message_count) } else { read_mark(view, thread) }
+}
+
+/// Returns true for somebody else's chat with the tutor. It counts as read until the student asks for a person or an
+/// answer needs approval.
+fn is_others_chat(view: &View<'_>, thread: &ThreadRecord) -> StoreResult<bool> {
     let is_chat = thread.asked_of() == AskedOf::Tutor && !waits_for_staff(thread);
-    if is_chat && !is_asker(thread, view.actor.user_id()) && view.store.feature_level()? >= levels::TUTOR_CHAT {
-        return Ok(thread.message_count);
-    }
+    Ok(is_chat && !is_asker(thread, view.actor.user_id()) && view.store.feature_level()? >= levels::TUTOR_CHAT)
+}
+
+fn read_mark(view: &View<'_>, thread: &ThreadRecord) -> Result<u32> {
     let mark = view.store.get(Table::ThreadReads, &key2(view.actor.user_id(), &thread.thread_id))?;
-    Ok(mark.and_then(|bytes| bytes.try_into().ok()).map_or(0, u32::from_be_bytes))
+    Ok(mark.as_deref().map_or(0, decode_mark))
+}
+
+fn decode_mark(bytes: &[u8]) -> u32 {
+    bytes.try_into().map_or(0, u32::from_be_bytes)
 }
 
 pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> StoreResult<bool> {

@@ -11,11 +11,15 @@ use crate::store::{Order, Rows, Store, StoreError};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemoryStore {
     rows: BTreeMap<(Table, Vec<u8>), Vec<u8>>,
+    #[cfg(test)]
+    pub(crate) probe: crate::fixture_probe::Probe,
 }
 
 impl MemoryStore {
     /// Applies the changes in order.
     pub fn commit(&mut self, changes: Vec<Change>) {
+        #[cfg(test)]
+        self.probe.before_write(&changes);
         for Change { table, key, value } in changes {
             match value {
                 Some(value) => self.rows.insert((table, key), value),
@@ -32,6 +36,8 @@ impl MemoryStore {
 
 impl Store for MemoryStore {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+        #[cfg(test)]
+        self.probe.count(1);
         Ok(self.rows.get(&(table, key.to_vec())).cloned())
     }
 
@@ -50,10 +56,18 @@ impl Store for MemoryStore {
         let rows = self.rows.range((Bound::Included((table, from.to_vec())), end));
         let is_in_table = |((in_table, _), _): &(&(Table, Vec<u8>), &Vec<u8>)| *in_table == table;
         let row = |((_, key), value): (&(Table, Vec<u8>), &Vec<u8>)| (key.clone(), value.clone());
-        Ok(match order {
+        let rows: Rows = match order {
             Order::Ascending => rows.take_while(is_in_table).take(limit).map(row).collect(),
             // An unbounded range also covers all later tables, so skip their rows.
             Order::Descending => rows.rev().skip_while(|at| !is_in_table(at)).take(limit).map(row).collect(),
-        })
+        };
+        #[cfg(test)]
+        self.probe.count(rows.len().max(1));
+        Ok(rows)
+    }
+
+    #[cfg(test)]
+    fn memos(&self) -> Option<(&crate::store::memo::Memos, u64)> {
+        Some(self.probe.memos())
     }
 }

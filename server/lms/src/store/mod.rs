@@ -8,6 +8,7 @@ pub mod keys;
 pub mod levels;
 pub mod limits;
 pub mod lookup;
+pub mod memo;
 pub mod memory;
 pub(crate) mod overlay;
 pub(crate) mod paging;
@@ -106,6 +107,11 @@ pub trait Store {
     /// Returns the cluster's feature level (see [`levels`]).
     fn feature_level(&self) -> Result<u32, StoreError> {
         lookup::feature_level(self)
+    }
+
+    /// Returns the node's remembered results, and a log index up to which this store includes all changes.
+    fn memos(&self) -> Option<(&memo::Memos, u64)> {
+        None
     }
 
     /// Returns how many rows one batch of a grading job handles. All nodes must use `usual`. Only the term simulator

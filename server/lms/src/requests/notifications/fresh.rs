@@ -59,6 +59,23 @@ pub(crate) fn starter_corrected_at_ms(
     Ok((was_open && at_ms > since_ms).then_some(at_ms))
 }
 
+/// Returns the next time at which an assignment opens for the caller or a material is released.
+pub(crate) fn next_at_ms(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignments: &[AssignmentRecord],
+) -> StoreResult<Option<i64>> {
+    if since_ms(view, access).is_none() {
+        return Ok(None);
+    }
+    let mut times: Vec<i64> = materials::release_times(view, access)?.into_iter().map(|(_, at_ms)| at_ms).collect();
+    for assignment in assignments {
+        let overrides = extension::in_effect(view.store, assignment, view.actor.user_id())?;
+        times.extend(dates::unlock_at_ms(assignment, &overrides));
+    }
+    Ok(times.into_iter().filter(|at_ms| *at_ms > view.now_ms).min())
+}
+
 /// Returns a notification for each new material. Opening a material marks its notification as read.
 pub(crate) fn material_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let mut found = Vec::new();

@@ -1,0 +1,125 @@
+//! Counts a user's unread messages and a course's open threads, for the home and the notifications.
+//!
+//! A node remembers each course's threads and each user's read marks separately. After a post, it therefore reads the
+//! threads once for the whole class.
+
+use std::cmp::Reverse;
+
+use lectern_proto::internal::v1::ThreadRecord;
+use lectern_proto::v1;
+
+use super::{decode_mark, is_others_chat, may_see, moderation, read_mark, waits_for_staff};
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::store::keys::{key1, key2};
+use crate::store::memo::{self, Memo};
+use crate::store::refusal::Result;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, prefix_end};
+
+/// Only this many of a course's newest threads are counted.
+const MAX_COUNTED_THREADS: usize = 1_000;
+/// Remembered read marks are replaced once they lack this many new threads.
+const MAX_NEWER_THREADS: u64 = 16;
+
+/// The caller's counts of unread messages and open threads in a course.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Counts {
+    /// The number of visible messages that the caller hasn't read.
+    pub unread_messages: u32,
+    /// The number of visible threads that are waiting for the staff.
+    pub open_threads: u32,
+    /// The threads that have unread messages, most recently changed first.
+    pub unread: Vec<v1::UnreadItem>,
+}
+
+/// A course's newest threads, newest first.
+struct NewestThreads(Vec<ThreadRecord>);
+
+impl Memo for NewestThreads {
+    fn bytes(&self) -> usize {
+        self.0.iter().map(|thread| size_of::<ThreadRecord>() + prost::Message::encoded_len(thread)).sum()
+    }
+}
+
+/// A user's read marks for some of a course's threads.
+struct ReadMarks {
+    /// Each thread's number and the last message that the user has read, newest thread first.
+    by_number: Vec<(u64, u32)>,
+}
+
+impl Memo for ReadMarks {
+    fn bytes(&self) -> usize {
+        size_of_val(self.by_number.as_slice())
+    }
+}
+
+impl ReadMarks {
+    fn read(store: &dyn Store, user_id: &str, threads: &[ThreadRecord]) -> Result<Self> {
+        let ids = || threads.iter().map(|thread| thread.thread_id.as_str());
+        let from = key2(user_id, ids().min().unwrap_or_default());
+        let to = prefix_end(&key2(user_id, ids().max().unwrap_or_default()));
+        let rows = store.range(Table::ThreadReads, &from, to.as_deref(), Order::Ascending, usize::MAX)?;
+        let mark = |thread: &ThreadRecord| {
+            let found = rows.binary_search_by(|(key, _)| key[user_id.len()..].cmp(thread.thread_id.as_bytes()));
+            (thread.number, found.map_or(0, |index| decode_mark(&rows[index].1)))
+        };
+        Ok(Self { by_number: threads.iter().map(mark).collect() })
+    }
+
+    fn is_recent(&self, newest_number: u64) -> bool {
+        self.by_number.first().is_some_and(|(number, _)| newest_number < number + MAX_NEWER_THREADS)
+    }
+}
+
+/// Counts the caller's unread messages and the open threads in a course. Lists at most `max_listed` unread threads.
+pub(crate) fn counts(view: &View<'_>, access: &CourseAccess, max_listed: usize) -> Result<Counts> {
+    let (course_id, user_id) = (&access.course.course_id, view.actor.user_id());
+    let prefix = key1(course_id);
+    let read_threads = |store: &dyn Store| {
+        let rows = store.records(tables::Threads, &prefix, None, Order::Descending, MAX_COUNTED_THREADS)?;
+        Ok(NewestThreads(rows.into_iter().map(|(_, thread)| thread).collect()))
+    };
+    let threads = memo::remember(view.store, &prefix, |_| true, read_threads)?;
+    let mut counts = Counts::default();
+    let Some(newest) = threads.0.first() else { return Ok(counts) };
+    let marks = memo::remember(
+        view.store,
+        &key2(course_id, user_id),
+        |marks: &ReadMarks| marks.is_recent(newest.number),
+        |store| ReadMarks::read(store, user_id, &threads.0),
+    )?;
+
+    let mut marks = marks.by_number.as_slice();
+    let mut unread = Vec::new();
+    for thread in &threads.0 {
+        while marks.first().is_some_and(|(number, _)| *number > thread.number) {
+            marks = &marks[1..];
+        }
+        if !may_see(view, access, thread)? {
+            continue;
+        }
+        counts.open_threads += u32::from(waits_for_staff(thread));
+        let last_read = match marks.first() {
+            _ if is_others_chat(view, thread)? => thread.message_count,
+            Some((number, mark)) if *number == thread.number => *mark,
+            _ => read_mark(view, thread)?,
+        };
+        let count = moderation::unread_count(thread, last_read);
+        if count > 0 {
+            counts.unread_messages += count;
+            unread.push((thread, count));
+        }
+    }
+    unread.sort_by_key(|(thread, _)| Reverse(thread.updated_at_ms));
+    let item = |(thread, count): (&ThreadRecord, u32)| v1::UnreadItem {
+        course_slug: access.course.slug.clone(),
+        thread_number: thread.number,
+        title: thread.title.clone(),
+        at_ms: thread.updated_at_ms,
+        count,
+        ..v1::UnreadItem::default()
+    };
+    counts.unread = unread.into_iter().take(max_listed).map(item).collect();
+    Ok(counts)
+}

@@ -1,0 +1,77 @@
+use std::cell::Cell;
+
+use super::*;
+use crate::store::StoreExt;
+use crate::store::keys::{NO_ID, key2};
+use crate::store::memory::MemoryStore;
+
+const OTHER_ID: &str = "11111111111111111111111111";
+
+struct Count(usize);
+
+impl Memo for Count {
+    fn bytes(&self) -> usize {
+        0
+    }
+}
+
+fn row(table: Table, id: &str, number: u64) -> Change {
+    Change { table, key: key2(id, number), value: Some(Vec::new()) }
+}
+
+/// Counts the rows under `prefix`. Also returns true if it had to read them.
+fn count(store: &MemoryStore, table: Table, prefix: &str) -> (usize, bool) {
+    let has_read = Cell::new(false);
+    let calculate = |store: &dyn Store| {
+        has_read.set(true);
+        Ok(Count(store.prefix(table, prefix.as_bytes(), None, Order::Ascending, 10)?.len()))
+    };
+    let rows = remember(store, prefix.as_bytes(), |_| true, calculate).unwrap().0;
+    (rows, has_read.get())
+}
+
+#[test]
+fn only_changes_in_scope_invalidate() {
+    let mut store = MemoryStore::default();
+    assert_eq!(count(&store, Table::Threads, NO_ID), (0, true));
+    assert_eq!(count(&store, Table::Threads, ""), (0, true));
+    store.commit(vec![row(Table::Threads, OTHER_ID, 1), row(Table::Items, NO_ID, 1)]);
+    assert_eq!(count(&store, Table::Threads, NO_ID), (0, false));
+    assert_eq!(count(&store, Table::Threads, ""), (1, true));
+    store.commit(vec![row(Table::Threads, NO_ID, 1)]);
+    assert_eq!(count(&store, Table::Threads, NO_ID), (1, true));
+    store.commit(vec![Change { value: None, ..row(Table::Threads, NO_ID, 1) }]);
+    assert_eq!(count(&store, Table::Threads, NO_ID), (0, true));
+}
+
+#[test]
+fn untracked_table_is_read_every_time() {
+    let store = MemoryStore::default();
+    assert_eq!(count(&store, Table::Drafts, NO_ID), (0, true));
+    assert_eq!(count(&store, Table::Drafts, NO_ID), (0, true));
+}
+
+#[test]
+fn older_snapshot_neither_gets_nor_leaves_a_result() {
+    let memos = Memos::default();
+    let insert = |rows, applied| {
+        memos.insert(b"", Arc::new(Count(rows)), vec![scope(Table::Threads, NO_ID.as_bytes())], 1, applied);
+    };
+    let get = |applied| memos.get::<Count>(b"", 1, applied).map(|count| count.0);
+    memos.before_write(&[row(Table::Threads, NO_ID, 1)], 5);
+    insert(1, 5);
+    insert(0, 4);
+    assert_eq!([get(4), get(5), get(6)], [None, Some(1), Some(1)]);
+    assert!(memos.get::<Count>(b"", 2, 6).is_none(), "the feature level has changed");
+}
+
+#[test]
+fn forgotten_change_still_invalidates() {
+    let memos = Memos::default();
+    memos.insert(b"", Arc::new(Count(0)), vec![scope(Table::Threads, NO_ID.as_bytes())], 1, 1);
+    memos.before_write(&[row(Table::Threads, NO_ID, 1)], 2);
+    let others: Vec<Change> = (0..SCOPES_PER_GENERATION).map(|id| row(Table::Items, &format!("{id:026}"), 1)).collect();
+    memos.before_write(&others, 3);
+    memos.before_write(&others, 4);
+    assert!(memos.get::<Count>(b"", 1, 4).is_none());
+}
