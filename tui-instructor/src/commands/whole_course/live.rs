@@ -51,6 +51,19 @@ pub struct Live {
     pub used_by: BTreeMap<String, Vec<String>>,
 }
 
+struct Lists {
+    sections: Vec<v1::Section>,
+    team_sets: Vec<v1::TeamSet>,
+    comments: Vec<v1::SavedComment>,
+}
+
+struct Coursework {
+    policy: v1::GetGradingPolicyResponse,
+    assignments: Vec<v1::Assignment>,
+    /// One for each assignment.
+    details: Vec<Details>,
+}
+
 /// An assignment's rubric, quiz, extensions and checker, which the server stores separately from the assignment.
 struct Details {
     rubric: Option<v1::Rubric>,
@@ -76,15 +89,30 @@ impl Live {
         live.is_published = found.state() != v1::CourseState::Unpublished;
         live.course.about = About::new(&found);
         live.revisions.insert(PartId::single(Kind::Course), found.revision);
-        live.read_lists(session).await?;
-        live.read_assignments(session).await?;
-        let modules = live.read_materials(session).await?;
-        let items = live.read_questions(session).await?;
-        let announcements = live.read_announcements(session).await?;
-        if with_base && session.has_feature_level(BASE_LEVEL).await? {
-            let request =
-                |page_token| v1::ListCourseBaseRequest { course: slug.into(), page_size: PAGE_SIZE, page_token };
-            live.base = Some(Base::new(pages::all(session, request).await?));
+        let course = found.course_id.as_str();
+        let (lists, coursework, (modules, materials), items, announcements, base) = tokio::try_join!(
+            Box::pin(read_lists(course, session)),
+            Box::pin(read_coursework(course, session)),
+            Box::pin(read_materials(course, session)),
+            Box::pin(read_questions(course, session)),
+            Box::pin(read_announcements(course, session)),
+            Box::pin(read_base(slug, with_base, session)),
+        )?;
+        live.base = base;
+        live.add_lists(lists);
+        live.add_coursework(coursework)?;
+        live.add_materials(&modules, materials);
+        for item in &items {
+            live.course.items.push(Item::new(item).map_err(Error::local_file)?);
+        }
+        for it in announcements.clone() {
+            live.course.announcements.push(Announcement {
+                key: String::new(),
+                title: it.title,
+                body: it.body,
+                posted_at: Some(it.created_at_ms),
+                sections: it.sections,
+            });
         }
 
         normalize(&mut live.course);
@@ -144,45 +172,27 @@ impl Live {
         stored
     }
 
-    /// Reads the sections, team sets and shared comments.
-    async fn read_lists(&mut self, session: &Session) -> Result<()> {
-        let course = self.course_id.clone();
+    fn add_lists(&mut self, lists: Lists) {
         // Skip the default section, since every course has one.
-        for it in session.call(v1::ListSectionsRequest { course: course.clone() }).await?.sections {
+        for it in lists.sections {
             if !it.usual {
                 self.identify(PartId::new(Kind::Section, &it.name), &it.section_id, 0);
                 self.course.sections.push(Section { name: it.name });
             }
         }
-        for it in session.call(v1::ListTeamSetsRequest { course: course.clone() }).await?.team_sets {
+        for it in lists.team_sets {
             self.identify(PartId::new(Kind::TeamSet, &it.name), &it.set_id, 0);
             self.course.team_sets.push(TeamSet::new(&it));
         }
-        for it in session.call(v1::ListCommentsRequest { course }).await?.comments {
+        for it in lists.comments {
             if it.shared {
                 self.identify(PartId::of_comment(&it.text), &it.comment_id, 0);
                 self.course.comments.push(Comment { text: it.text });
             }
         }
-        Ok(())
     }
 
-    /// Reads the grading policy, the assignment groups and the assignments.
-    async fn read_assignments(&mut self, session: &Session) -> Result<()> {
-        let course = self.course_id.clone();
-        let policy = session.call(v1::GetGradingPolicyRequest { course: course.clone() }).await?;
-        let request =
-            |page_token| v1::ListAssignmentsRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
-        let assignments: Vec<v1::Assignment> = pages::all(session, request).await?;
-        let mut details = Vec::new();
-        for chunk in assignments.chunks(CONCURRENT_READS) {
-            let mut reads = Vec::new();
-            for assignment in chunk {
-                reads.push(read_details(assignment, session));
-            }
-            details.extend(try_join_all(reads).await?);
-        }
-
+    fn add_coursework(&mut self, Coursework { policy, assignments, details }: Coursework) -> Result<()> {
         self.course.policy = Policy::new(&policy.policy.clone().unwrap_or_default());
         self.revisions.insert(PartId::single(Kind::Policy), policy.revision);
         let slug_of = |id: &str| assignments.iter().find(|it| it.assignment_id == id).map(|it| it.slug.clone());
@@ -237,19 +247,8 @@ impl Live {
         Ok(())
     }
 
-    /// Reads the modules and materials. Returns the modules.
-    async fn read_materials(&mut self, session: &Session) -> Result<Vec<v1::Module>> {
-        let course = self.course_id.clone();
-        let request = |page_token| v1::ListModulesRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
-        let modules: Vec<v1::Module> = pages::all(session, request).await?;
-        let materials: Vec<v1::Material> = pages::all(session, |page_token| v1::ListMaterialsRequest {
-            course: course.clone(),
-            page_size: PAGE_SIZE,
-            page_token,
-            ..Default::default()
-        })
-        .await?;
-        for it in &modules {
+    fn add_materials(&mut self, modules: &[v1::Module], materials: Vec<v1::Material>) {
+        for it in modules {
             self.course.modules.push(Module {
                 key: String::new(),
                 name: it.name.clone(),
@@ -267,52 +266,79 @@ impl Live {
             let material = Material { slug: it.slug, title: it.title, module, release_at: it.release_at_ms, file };
             self.course.materials.push(material);
         }
-        Ok(modules)
     }
+}
 
-    /// Reads the whole question bank, including archived questions and drafts. Returns it sorted by number.
-    async fn read_questions(&mut self, session: &Session) -> Result<Vec<v1::Item>> {
-        let (course, mut items) = (self.course_id.clone(), Vec::<v1::Item>::new());
-        for (archived, drafted) in [(false, false), (true, false), (false, true)] {
-            let part = pages::all(session, |page_token| v1::ListItemsRequest {
-                course: course.clone(),
-                archived,
-                drafted,
-                page_size: PAGE_SIZE,
-                page_token,
-                ..Default::default()
-            });
-            items.append(&mut part.await?);
+async fn read_lists(course: &str, session: &Session) -> Result<Lists> {
+    let (sections, team_sets, comments) = tokio::try_join!(
+        session.call(v1::ListSectionsRequest { course: course.into() }),
+        session.call(v1::ListTeamSetsRequest { course: course.into() }),
+        session.call(v1::ListCommentsRequest { course: course.into() }),
+    )?;
+    Ok(Lists { sections: sections.sections, team_sets: team_sets.team_sets, comments: comments.comments })
+}
+
+async fn read_coursework(course: &str, session: &Session) -> Result<Coursework> {
+    let request = |page_token| v1::ListAssignmentsRequest { course: course.into(), page_size: PAGE_SIZE, page_token };
+    let (policy, assignments): (_, Vec<v1::Assignment>) = tokio::try_join!(
+        session.call(v1::GetGradingPolicyRequest { course: course.into() }),
+        pages::all(session, request),
+    )?;
+    let mut details = Vec::new();
+    for chunk in assignments.chunks(CONCURRENT_READS) {
+        let mut reads = Vec::new();
+        for assignment in chunk {
+            reads.push(read_details(assignment, session));
         }
-        items.sort_by_key(|item| item.number);
-        items.dedup_by_key(|item| item.number);
-        for item in &items {
-            self.course.items.push(Item::new(item).map_err(Error::local_file)?);
-        }
-        Ok(items)
+        details.extend(try_join_all(reads).await?);
     }
+    Ok(Coursework { policy, assignments, details })
+}
 
-    /// Reads the announcements. Returns them with the oldest first.
-    async fn read_announcements(&mut self, session: &Session) -> Result<Vec<v1::Announcement>> {
-        let course = self.course_id.clone();
-        let mut listed: Vec<v1::Announcement> = pages::all(session, |page_token| v1::ListAnnouncementsRequest {
-            course: course.clone(),
+async fn read_materials(course: &str, session: &Session) -> Result<(Vec<v1::Module>, Vec<v1::Material>)> {
+    let modules = |page_token| v1::ListModulesRequest { course: course.into(), page_size: PAGE_SIZE, page_token };
+    let materials = |page_token| v1::ListMaterialsRequest {
+        course: course.into(),
+        page_size: PAGE_SIZE,
+        page_token,
+        ..Default::default()
+    };
+    tokio::try_join!(pages::all(session, modules), pages::all(session, materials))
+}
+
+/// Reads the whole question bank, including archived questions and drafts. Returns it sorted by number.
+async fn read_questions(course: &str, session: &Session) -> Result<Vec<v1::Item>> {
+    let mut reads = Vec::new();
+    for (archived, drafted) in [(false, false), (true, false), (false, true)] {
+        reads.push(pages::all(session, move |page_token| v1::ListItemsRequest {
+            course: course.into(),
+            archived,
+            drafted,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
-        })
-        .await?;
-        listed.sort_by(|one, other| one.announcement_id.cmp(&other.announcement_id));
-        for it in listed.clone() {
-            self.course.announcements.push(Announcement {
-                key: String::new(),
-                title: it.title,
-                body: it.body,
-                posted_at: Some(it.created_at_ms),
-                sections: it.sections,
-            });
-        }
-        Ok(listed)
+        }));
     }
+    let mut items: Vec<v1::Item> = try_join_all(reads).await?.into_iter().flatten().collect();
+    items.sort_by_key(|item| item.number);
+    items.dedup_by_key(|item| item.number);
+    Ok(items)
+}
+
+/// Reads the announcements. Returns them with the oldest first.
+async fn read_announcements(course: &str, session: &Session) -> Result<Vec<v1::Announcement>> {
+    let request = |page_token| v1::ListAnnouncementsRequest { course: course.into(), page_token, ..Default::default() };
+    let mut listed: Vec<v1::Announcement> = pages::all(session, request).await?;
+    listed.sort_by(|one, other| one.announcement_id.cmp(&other.announcement_id));
+    Ok(listed)
+}
+
+async fn read_base(slug: &str, is_wanted: bool, session: &Session) -> Result<Option<Base>> {
+    if !is_wanted || !session.has_feature_level(BASE_LEVEL).await? {
+        return Ok(None);
+    }
+    let request = |page_token| v1::ListCourseBaseRequest { course: slug.into(), page_size: PAGE_SIZE, page_token };
+    Ok(Some(Base::new(pages::all(session, request).await?)))
 }
 
 async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Details> {
@@ -323,14 +349,16 @@ async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Detai
         page_size: PAGE_SIZE,
         page_token,
     });
-    let mut details =
-        Details { rubric: None, quiz: None, overrides: overrides.await?, checker: None, zipped: BTreeMap::new() };
-    let (course, assignment) = names();
-    if quiz::is_quiz(found) {
-        details.quiz = session.call(v1::GetQuizRequest { course, assignment }).await?.quiz;
-    } else {
-        details.rubric = session.call(v1::GetRubricRequest { course, assignment }).await?.rubric;
-    }
+    let quiz_or_rubric = async {
+        let (course, assignment) = names();
+        Ok::<_, Error>(if quiz::is_quiz(found) {
+            (session.call(v1::GetQuizRequest { course, assignment }).await?.quiz, None)
+        } else {
+            (None, session.call(v1::GetRubricRequest { course, assignment }).await?.rubric)
+        })
+    };
+    let (overrides, (quiz, rubric)) = tokio::try_join!(overrides, quiz_or_rubric)?;
+    let mut details = Details { rubric, quiz, overrides, checker: None, zipped: BTreeMap::new() };
     let (course, assignment) = names();
     if found.has_checker {
         details.checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;

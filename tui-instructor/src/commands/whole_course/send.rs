@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::join_all;
 use lectern_archive::{Kind, StoredFile};
@@ -10,17 +11,17 @@ use lectern_cli::scratch::Scratch;
 use lectern_cli::{Error, Result, Session};
 use lectern_client::{Code, LocalFile, upload_declared};
 use lectern_proto::{PUBLIC_TESTS, v1};
+use tokio::sync::{Mutex, SetOnce};
 
 use super::files::Files;
 use super::live::Live;
+use super::order::{self, Waits};
 use super::steps::{Step, Write};
 use super::{Listener, bundles};
 
-/// The number of steps whose files are uploaded at once. The calls stay in order, because that gives parts their
-/// positions.
-const CONCURRENT_UPLOADS: usize = 8;
-
-/// Runs the steps in order, and stops at the first that fails.
+/// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
+///
+/// Independent steps run side by side only in an empty course that students can't see yet.
 pub async fn run(
     steps: &[Step],
     live: &Live,
@@ -34,21 +35,22 @@ pub async fn run(
             module_ids.insert(part.key.clone(), id.clone());
         }
     }
-    let mut sender = Sender { course: live.course.about.slug.clone(), module_ids, files, listener, session };
-    // An interrupted run leaves its uploads open for an hour, and a user may have only 20. So later runs send one file
-    // at a time.
-    let is_first = live.course.materials.is_empty() && live.course.assignments.is_empty();
-    for steps in steps.chunks(if is_first { CONCURRENT_UPLOADS } else { 1 }) {
-        let uploads = Box::pin(sender.upload_files(steps)).await;
-        for (step, upload_id) in steps.iter().zip(uploads) {
-            let upload_id = upload_id.map_err(|error| with_part(error, step))?;
-            Box::pin(sender.step(step, upload_id)).await.map_err(|error| with_part(error, step))?;
-            if let Some(note) = &step.note {
-                (listener.note)(note);
-            }
-        }
+    let sender = Sender {
+        course: live.course.about.slug.clone(),
+        module_ids: Mutex::new(module_ids),
+        files: Mutex::new(files),
+        ended: std::iter::repeat_with(SetOnce::new).take(steps.len()).collect(),
+        first_failed: AtomicUsize::new(usize::MAX),
+        listener,
+        session,
+    };
+    let is_first = !live.is_published && live.course.materials.is_empty() && live.course.assignments.is_empty();
+    let waits = if is_first { order::side_by_side(steps) } else { order::one_by_one(steps) };
+    let mut running = Vec::new();
+    for (index, (step, waits)) in steps.iter().zip(&waits).enumerate() {
+        running.push(sender.run(index, step, waits));
     }
-    Ok(())
+    join_all(running).await.into_iter().collect()
 }
 
 fn with_part(mut error: Error, step: &Step) -> Error {
@@ -61,19 +63,56 @@ fn with_part(mut error: Error, step: &Step) -> Error {
 struct Sender<'a> {
     course: String,
     /// Maps each module's key in the course files to the module's id on the server.
-    module_ids: BTreeMap<String, String>,
-    files: &'a mut Files,
+    module_ids: Mutex<BTreeMap<String, String>>,
+    files: Mutex<&'a mut Files>,
+    /// Set for each step once it has succeeded, failed or been skipped.
+    ended: Vec<SetOnce<()>>,
+    /// The index of the first step that has failed. Later steps are skipped.
+    first_failed: AtomicUsize,
     listener: Listener<'a>,
     session: &'a Session,
 }
 
 impl Sender<'_> {
-    async fn step(&mut self, step: &Step, upload_id: Option<String>) -> Result<()> {
+    async fn run(&self, index: usize, step: &Step, waits: &Waits) -> Result<()> {
+        let mut result = Ok(());
+        if self.may_go_on(index, &waits.before_upload).await {
+            result = Box::pin(self.step(index, step, waits)).await.map_err(|error| with_part(error, step));
+        }
+        if result.is_err() {
+            self.first_failed.fetch_min(index, Ordering::SeqCst);
+        }
+        // Each step runs once, so its cell is still empty.
+        let _ = self.ended[index].set(());
+        result
+    }
+
+    /// Waits for the steps in `earlier`. Returns false if any step before `index` has failed.
+    async fn may_go_on(&self, index: usize, earlier: &[usize]) -> bool {
+        for step in earlier {
+            self.ended[*step].wait().await;
+        }
+        index < self.first_failed.load(Ordering::SeqCst)
+    }
+
+    async fn step(&self, index: usize, step: &Step, waits: &Waits) -> Result<()> {
         let mut write = step.write.clone();
-        let module_id = step.module.as_ref().and_then(|key| self.module_ids.get(key)).cloned().unwrap_or_default();
+        let mut upload_id = None;
+        if let Some(files) = step.files.as_ref().filter(|_| step.part.kind != Kind::Checker) {
+            let (_scratch, local) = self.copy(files).await?;
+            upload_id = Some(self.upload(&local, files).await?);
+        }
+        if !self.may_go_on(index, &waits.before_call).await {
+            return Ok(());
+        }
+        // The total that comes with the tests can depend on the earlier steps.
         if let (Write::SetChecker(request), Some(tests)) = (&mut write, &step.files) {
             self.upload_tests(request, tests, &step.public).await?;
         }
+        let module_id = match &step.module {
+            Some(key) => self.module_ids.lock().await.get(key).cloned().unwrap_or_default(),
+            None => String::new(),
+        };
         match &mut write {
             Write::CreateAssignment(it) => it.attachments_upload_id = upload_id.unwrap_or_default(),
             Write::UpdateAssignment(it) => it.attachments_upload_id = upload_id,
@@ -82,15 +121,19 @@ impl Sender<'_> {
             Write::UpdateModule(it) => it.module_id = module_id,
             _ => {}
         }
-        self.send(step, write).await
+        self.send(step, write).await?;
+        if let Some(note) = &step.note {
+            (self.listener.note)(note);
+        }
+        Ok(())
     }
 
-    async fn send(&mut self, step: &Step, write: Write) -> Result<()> {
+    async fn send(&self, step: &Step, write: Write) -> Result<()> {
         let (session, note) = (self.session, self.listener.note);
         match write {
             Write::CreateModule(request) => {
                 let module = session.call(request).await?.module.unwrap_or_default();
-                self.module_ids.insert(step.part.key.clone(), module.module_id);
+                self.module_ids.lock().await.insert(step.part.key.clone(), module.module_id);
             }
             Write::CreateItems(request) => {
                 if session.call(request).await?.first_number != step.first_number {
@@ -119,40 +162,18 @@ impl Sender<'_> {
         Ok(())
     }
 
-    /// Uploads the materials and starter files of several steps at once. Returns each step's upload id, which is empty
-    /// for an empty list of files.
-    async fn upload_files(&mut self, steps: &[Step]) -> Vec<Result<Option<String>>> {
-        let mut copies = Vec::new();
-        for step in steps {
-            copies.push(match &step.files {
-                Some(files) if step.part.kind != Kind::Checker => Some((files, self.copy(files).await)),
-                _ => None,
-            });
-        }
-        let sender = &*self;
-        let mut uploads = Vec::new();
-        for copy in copies {
-            uploads.push(async move {
-                let Some((files, copy)) = copy else { return Ok(None) };
-                let (_scratch, local) = copy?;
-                sender.upload(&local, files).await.map(Some)
-            });
-        }
-        join_all(uploads).await
-    }
-
-    async fn copy(&mut self, files: &[StoredFile]) -> Result<(Scratch, Vec<LocalFile>)> {
+    async fn copy(&self, files: &[StoredFile]) -> Result<(Scratch, Vec<LocalFile>)> {
         let (scratch, mut local) = (Scratch::new()?, Vec::new());
         for file in files {
             let path = scratch.path().join(local.len().to_string());
-            self.files.copy(file, &path, self.session).await?;
+            self.files.lock().await.copy(file, &path, self.session).await?;
             local.push(LocalFile::named(path, &file.name));
         }
         Ok((scratch, local))
     }
 
     async fn upload_tests(
-        &mut self,
+        &self,
         request: &mut v1::SetCheckerRequest,
         tests: &[StoredFile],
         public: &[StoredFile],
@@ -164,7 +185,7 @@ impl Sender<'_> {
                 continue;
             }
             let path = scratch.path().join(local.len().to_string());
-            let bundle = self.files.bundle(files, &path, self.session).await?;
+            let bundle = self.files.lock().await.bundle(files, &path, self.session).await?;
             if name != PUBLIC_TESTS {
                 let about_total = bundle.propose_total(request, self.session).await?;
                 let settings = request.settings.get_or_insert_default();

@@ -1,6 +1,7 @@
 use lectern_archive::folder::{self, Today};
 
 use super::*;
+use crate::commands::whole_course::order;
 
 const COURSE: &str = "format = 2\nslug = 'cs1'\ntitle = 'One'\ntime_zone = 'UTC'\n";
 const QUESTION: &str = "[[item]]\nkey = 'why'\nkind = 'essay'\nprompt = 'Why?'\n";
@@ -115,4 +116,39 @@ fn published_course_gets_pictures_after_their_texts() {
     let steps = steps(&target, &Live { is_published: true, ..live(course("", &[])) });
     assert_eq!(names(&steps), ["CreateMaterial", "UpdateMaterial", "CreateItems", "CreateMaterial", "UpdateMaterial"]);
     assert!(matches!(&steps[4].write, Write::UpdateMaterial(it) if it.material == "a" && it.position == Some(1)));
+}
+
+/// Returns true if the step at `index` can't be sent before the step at `earlier` has succeeded.
+fn waits_for(waits: &[order::Waits], index: usize, earlier: usize) -> bool {
+    let mut direct = waits[index].before_upload.iter().chain(&waits[index].before_call);
+    direct.any(|step| *step == earlier || waits_for(waits, *step, earlier))
+}
+
+#[test]
+fn only_independent_steps_run_side_by_side() {
+    let quiz = "[[entry]]\nitem = 'why'\n";
+    let files = [
+        ("materials/week/a.md", "# A\n"),
+        ("materials/week/b.md", "# B\n"),
+        ("questions/a.toml", QUESTION),
+        ("assignments/a/task.md", TASK),
+        ("assignments/a/quiz.toml", quiz),
+        ("assignments/b/task.md", TASK),
+    ];
+    let mut live = live(course("", &[]));
+    live.course.about.title = "Old".into();
+    live.parts = Parts::of(&live.course).unwrap();
+    let steps = steps(&course("", &files), &live);
+    let (names, waits) = (names(&steps), order::side_by_side(&steps));
+    let nth = |name: &str, skipped: usize| (0..names.len()).filter(|at| names[*at] == name).nth(skipped).unwrap();
+    let follows = |(later, m), (earlier, n)| waits_for(&waits, nth(later, m), nth(earlier, n));
+
+    assert!((1..steps.len()).all(|index| waits_for(&waits, index, nth("UpdateCourse", 0))));
+    assert!(follows(("CreateMaterial", 0), ("CreateModule", 0)));
+    assert!(follows(("CreateMaterial", 1), ("CreateMaterial", 0)));
+    assert!(follows(("CreateAssignment", 1), ("CreateAssignment", 0)));
+    assert!(follows(("SetQuiz", 0), ("CreateItems", 0)));
+    assert!(follows(("UpdateAssignment", 0), ("SetQuiz", 0)));
+    assert!(!follows(("CreateAssignment", 0), ("CreateMaterial", 0)));
+    assert!(!follows(("UpdateAssignment", 1), ("UpdateAssignment", 0)));
 }
