@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use lectern_cli::bundle::MAX_FILES;
 use lectern_cli::protection::{Protection, WITHHELD_FILES};
 use lectern_cli::test_files::TestFiles;
+use lectern_cli::test_rules::Rules;
 use lectern_cli::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_cli::{Error, Result, tar};
 use rustix::fs::FileType;
@@ -58,22 +59,29 @@ pub struct Bundle {
     pub(crate) hints: Hints,
     /// See [`Bundle::read_legacy`].
     pub(crate) is_legacy: bool,
+    /// How the bundle's files are treated. Only GitHub Classroom's tests can have the original rules.
+    pub(crate) rules: Rules,
 }
 
 impl Bundle {
     /// Copies a folder or unpacks an archive into a scratch folder, and detects the bundle's contract (its autograder
     /// format). Fails if the bundle uses a feature that the runner doesn't support.
     pub fn read(path: &Path, state: &StateDir) -> Result<Self> {
-        Self::load(path, state, false)
+        Self::load(path, state, false, Rules::Current)
+    }
+
+    /// Reads the bundle of a checker that a cluster stores. If it names no rules, it was set before release 0.4.
+    pub fn read_stored(path: &Path, state: &StateDir) -> Result<Self> {
+        Self::load(path, state, false, Rules::Original)
     }
 
     /// Reads the bundle of a checker that was configured with release 0.2. Such a checker is scored as it was in 0.2,
     /// and any parts of the bundle that 0.2 ignored are still ignored.
     pub fn read_legacy(path: &Path, state: &StateDir) -> Result<Self> {
-        Self::load(path, state, true)
+        Self::load(path, state, true, Rules::Original)
     }
 
-    fn load(path: &Path, state: &StateDir, is_legacy: bool) -> Result<Self> {
+    fn load(path: &Path, state: &StateDir, is_legacy: bool, default_rules: Rules) -> Result<Self> {
         let scratch = state.create_scratch()?;
         let mut folder = scratch.path().join("bundle");
         state.create_folder(&folder)?;
@@ -124,7 +132,11 @@ impl Bundle {
                 path.display()
             )));
         };
-        if matches!(contract, Contract::Classroom(_) | Contract::Pytest) {
+        let rules = match contract {
+            Contract::Classroom(_) => named_rules(path).unwrap_or(default_rules),
+            _ => Rules::Current,
+        };
+        if matches!(contract, Contract::Classroom(_) | Contract::Pytest) && rules == Rules::Current {
             files.validate()?;
         }
         let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
@@ -144,6 +156,7 @@ impl Bundle {
             has_sudo_script,
             needs,
             is_legacy,
+            rules,
             contract,
             folder,
             scratch,
@@ -154,7 +167,9 @@ impl Bundle {
     /// in a sandbox can gain rights, so a command that may use `sudo` starts with them.
     pub(crate) fn runs_as_ordinary_user(&self, command: &[OsString]) -> bool {
         let may_use_sudo = self.has_sudo_script || command.iter().any(|word| word.to_string_lossy().contains("sudo "));
-        matches!(self.contract, Contract::Classroom(_) | Contract::Pytest) && !self.is_legacy && !may_use_sudo
+        matches!(self.contract, Contract::Classroom(_) | Contract::Pytest)
+            && self.rules == Rules::Current
+            && !may_use_sudo
     }
 
     /// Returns the commands in the tests that may download packages.
@@ -167,6 +182,11 @@ impl Bundle {
         debug_assert!(self.folder.starts_with(self.scratch.path()));
         &self.folder
     }
+}
+
+/// Returns the rules that a bundle names, if it is a zip file.
+fn named_rules(path: &Path) -> Option<Rules> {
+    Rules::of_zip(File::open(path).ok().filter(|_| path.is_file())?)
 }
 
 /// Returns true if a script downloads without a package manager. The preparation keeps such files only from `setup.sh`.

@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use lectern_cli::protection::WITHHELD_FILES;
-use lectern_cli::test_files::Layout;
+use lectern_cli::test_files::{LIST_FILE, Layout};
+use lectern_cli::test_rules::Rules;
 use lectern_cli::{Error, Result};
 
 use crate::environment::{Environment, OFFLINE_APT, SHARED_FOLDER};
@@ -220,8 +221,9 @@ impl<'a> Workspace<'a> {
     pub(crate) fn add_bundle_files(&self, subfolder: &str, layout: Layout, exclude: &[&str]) -> Result<()> {
         let submission = self.autograder().join("submission");
         let files = &self.bundle.files;
-        let replaces_all = layout == Layout::OnlyTests && !files.is_listed();
-        for path in files.replacing(layout).into_iter().filter(|_| !replaces_all && !self.bundle.is_legacy) {
+        let is_original = self.bundle.rules == Rules::Original;
+        let replaces_all = layout == Layout::OnlyTests && (is_original || !files.is_listed());
+        for path in files.replacing(layout).into_iter().filter(|_| !replaces_all && !is_original) {
             let path = Path::new(subfolder).join(path);
             // This replaces any submitted symlink on the way, which could lead out of the submission.
             overlay::create_folders(&submission, path.parent().unwrap_or(Path::new("")), self.root.users())
@@ -230,7 +232,8 @@ impl<'a> Workspace<'a> {
         }
         overlay::create_folders(&submission, Path::new(subfolder), self.root.users())
             .map_err(|error| Error::io(subfolder, error))?;
-        let exclude = [&WITHHELD_FILES[..], exclude].concat();
+        let mut exclude = [&WITHHELD_FILES[..], exclude].concat();
+        exclude.retain(|name| !is_original || *name != LIST_FILE);
         self.state().copy(self.bundle.folder(), &submission.join(subfolder), replaces_all, &exclude)
     }
 

@@ -1,9 +1,10 @@
 //! `lectern-runner new`: makes tests from a solution and inputs, and tries them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use lectern_cli::protection::WITHHELD_FILES;
 use lectern_cli::runner::NewTestsArgs;
 use lectern_cli::{Error, Result, input, output, text};
 use lectern_client::walk_directory;
@@ -13,6 +14,9 @@ use serde_json::json;
 
 /// The extensions of expected outputs and notes, which often lie beside inputs.
 const NOT_INPUTS: [&str; 6] = ["out", "output", "ans", "expected", "desc", "md"];
+/// Words that name an expected output, each with the word in the name of its input.
+const OUTPUT_WORDS: [(&str, &str); 5] =
+    [("output", "input"), ("out", "in"), ("expected", "input"), ("expected_output", "input"), ("answer", "input")];
 const PREVIEW_CHARS: usize = 28;
 
 pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
@@ -90,7 +94,9 @@ fn read_inputs(paths: &[PathBuf]) -> Result<Vec<Example>> {
     let mut files = Vec::new();
     for path in paths {
         if path.is_dir() {
-            let inside = walk_directory(path)?.files.into_iter().filter(|file| is_input(&file.name));
+            let all = walk_directory(path)?.files;
+            let names: BTreeSet<String> = all.iter().map(|file| file.name.to_lowercase()).collect();
+            let inside = all.into_iter().filter(|file| is_input(&file.name.to_lowercase(), &names));
             files.extend(inside.map(|file| (PathBuf::from(file.name), file.path)));
         } else {
             files.push((path.file_name().unwrap_or_default().into(), path.clone()));
@@ -120,8 +126,13 @@ fn is_hidden(name: &str) -> bool {
     name.split('/').any(|part| part.starts_with('.'))
 }
 
-fn is_input(name: &str) -> bool {
-    !is_hidden(name) && !name.rsplit_once('.').is_some_and(|(_, extension)| NOT_INPUTS.contains(&extension))
+/// Returns false for notes, tests made earlier, and expected outputs, such as `output1.txt` beside `input1.txt`.
+fn is_input(name: &str, all: &BTreeSet<String>) -> bool {
+    let has_input = |(output, input): (&str, &str)| name.contains(output) && all.contains(&name.replace(output, input));
+    !is_hidden(name)
+        && !WITHHELD_FILES.contains(&name)
+        && !OUTPUT_WORDS.into_iter().any(has_input)
+        && !name.rsplit_once('.').is_some_and(|(_, extension)| NOT_INPUTS.contains(&extension))
 }
 
 fn read_sources(solution: &Path) -> Result<Vec<SourceFile>> {

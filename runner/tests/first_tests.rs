@@ -3,6 +3,8 @@
 use std::fs;
 use std::process::Command;
 
+use lectern_cli::test_rules::Rules;
+use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
 use crate::common::{Fixture, RunOutput};
@@ -54,6 +56,33 @@ fn makes_tests_for_java_within_memory_limit() {
 
 #[test]
 #[ignore = "needs bubblewrap"]
+fn submitted_class_file_does_not_replace_its_source() {
+    if !system_can("command -v javac") {
+        return skip("this machine has no javac");
+    }
+    let main = "class A { public static void main(String[] a) { System.out.println(B.f()); } }";
+    let fixture =
+        Fixture::new().submission("A.java", main).submission("B.java", "class B { static int f() { return 1; } }");
+    assert_eq!(generate(&fixture).code, 0);
+    // The order of the files' times in a sandbox is not fixed, so the build makes the class file the newer one.
+    let tests = fs::read_to_string(fixture.path("bundle/autograding.json")).unwrap();
+    let fixture = fixture.bundle("autograding.json", &tests.replace("javac -d", "javac B.java && javac -d"));
+    assert_eq!(fixture.check(&[]).score(), "2");
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn outputs_and_earlier_tests_are_no_inputs() {
+    let fixture = Fixture::new().submission("a.py", "print(input())");
+    fs::create_dir(fixture.path("inputs")).unwrap();
+    for name in ["input1.txt", "output1.txt", "out-of-range.txt", "autograding.json", "hints.toml"] {
+        fs::write(fixture.path("inputs").join(name), "1").unwrap();
+    }
+    assert_eq!(generate(&fixture).outcome["tests"], json!(["input1", "out-of-range", "twelve", "two"]));
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
 fn unusable_solution_gives_no_tests() {
     for (code, reason) in
         [("1 / 0", "ZeroDivision"), ("", "prints nothing"), ("import os; print(os.urandom(9))", "second run")]
@@ -100,6 +129,53 @@ fn pytest_test_loses_only_its_own_points() {
         let output = run.outcome["tests"][index]["output"].as_str().unwrap();
         assert!(output.contains(reason) && !output.contains("importlib"), "{output}");
     }
+}
+
+#[test]
+#[ignore = "needs bubblewrap"]
+fn pytest_ignores_skipped_tests_and_submitted_plugins() {
+    if !system_can("python3 -c 'import pytest'") {
+        return skip("this machine has no pytest");
+    }
+    let tests = "import unittest\nclass A(unittest.TestCase):\n  def test_a(self): pass\n\
+                 \x20 @unittest.skip('optional')\n  def test_b(self): pass\n\
+                 \x20 @unittest.skipIf(True, 'unsolved')\n  def test_c(self): pass";
+    let run = Fixture::new()
+        .bundle("test_a.py", tests)
+        .bundle("test_b.py", "import pytest\n@pytest.mark.skip\ndef test_later(): pass")
+        .submission("conftest.py", "import missing")
+        .check(&[]);
+    assert_eq!((run.score(), &run.outcome["max_score"]), ("1", &json!("2")), "{}", run.last_line);
+}
+
+/// A guess about test files must not replace a student's own work in a running course.
+#[test]
+#[ignore = "needs bubblewrap"]
+fn checker_from_release_0_3_keeps_its_rules() {
+    let list = json!({"tests": [
+        {"name": "own file", "run": "grep submitted tests/a", "points": 1},
+        {"name": "root", "run": "touch f && chmod 0 f && cat f", "points": 2},
+    ]});
+    let fixture = Fixture::new().bundle(".github/classroom/autograding.json", &list.to_string());
+    let fixture = fixture.bundle("tests/a", "template").submission("tests/a", "submitted");
+    let runner = Runner::new(Machine::find().unwrap(), &fixture.path("state"), System::Host).unwrap();
+    let score = |path: &std::path::Path| {
+        let bundle = Bundle::read_stored(path, runner.state()).unwrap();
+        let environment = runner.environment(&bundle, &System::Host).unwrap();
+        match runner.check(&bundle, &environment, &Work::of(&fixture.path("submission")), &Limits::default()).unwrap() {
+            Outcome::Checked(report) => lectern_grading::points::format(report.score),
+            Outcome::Failed { reason, .. } => reason,
+        }
+    };
+    let upload = lectern_cli::bundle::Bundle::open(&fixture.path("bundle")).unwrap();
+    assert_eq!([score(&fixture.path("bundle")), score(upload.upload_path())], ["3", "0"]);
+
+    // A student's program hands such tests to the local runner like this.
+    let mut zip = fs::read(upload.upload_path()).unwrap();
+    Rules::Original.mark(&mut zip);
+    fs::remove_dir_all(fixture.path("bundle")).unwrap();
+    fs::write(fixture.path("bundle"), zip).unwrap();
+    assert_eq!(fixture.check(&[]).score(), "3");
 }
 
 #[test]

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use lectern_client::LocalFile;
 use lectern_grading::points::POINT;
+use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckerSettings, TotalSource};
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
@@ -16,6 +17,7 @@ use crate::classroom::declared_total;
 use crate::protection::{Judge, Protection};
 use crate::scratch::Scratch;
 use crate::test_files::{Layout, TestFiles};
+use crate::test_rules::Rules;
 use crate::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use crate::{Error, Result, Session, line_ends, text};
 
@@ -58,6 +60,8 @@ pub struct Bundle {
     /// The temporary directory that holds the zip file, if the bundle was packed from a folder. The directory is
     /// deleted when this field is dropped.
     _packed: Option<Scratch>,
+    /// A copy of GitHub Classroom's tests that names the current [`Rules`], with the directory that holds it.
+    marked: Option<(PathBuf, Scratch)>,
     /// Whether the bundle has a `setup.sh` that installs dependencies. An administrator has to approve the script.
     pub has_setup: bool,
     /// The best protection that the bundle's files allow. Only a runner reads the tests, so only it may claim any.
@@ -97,12 +101,35 @@ impl Bundle {
 
     /// Returns the zip file for uploading.
     pub fn file(&self) -> Result<LocalFile> {
-        LocalFile::new(&self.zip)
+        LocalFile::new(self.upload_path())
+    }
+
+    /// Returns the path of the zip file for uploading.
+    pub fn upload_path(&self) -> &Path {
+        self.marked.as_ref().map_or(&self.zip, |(path, _)| path)
+    }
+
+    /// Leaves a checker under its original [`Rules`] if its `stored` files have these very tests. A script that sets
+    /// them again and again then changes nothing. The `public` tests follow.
+    pub fn keep_rules(&mut self, stored: &[v1::FileRef], public: Option<&mut Self>) -> Result<()> {
+        if self.marked.is_none() {
+            return Ok(());
+        }
+        let digest = blake3::hash(&fs::read(&self.zip).map_err(|error| Error::io(&self.zip, error))?);
+        let is_marked = File::open(&self.zip).ok().and_then(Rules::of_zip) == Some(Rules::Current);
+        if !is_marked && stored.iter().any(|file| file.name != PUBLIC_TESTS && file.digest == digest.as_bytes()) {
+            self.marked = None;
+            self.file_notes.clear();
+            if let Some(public) = public {
+                public.marked = None;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the zip file for uploading as the public tests.
     pub fn public_file(&self) -> LocalFile {
-        LocalFile::named(&self.zip, lectern_proto::PUBLIC_TESTS)
+        LocalFile::named(self.upload_path(), PUBLIC_TESTS)
     }
 
     /// Makes the declared points the total of the checker that `request` sets. An existing checker keeps a total that
@@ -117,7 +144,7 @@ impl Bundle {
         }
         let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
         let before = if request.base_version == 0 { None } else { session.call(get).await?.checker };
-        let advice = "To change it, use `checker set --total`.";
+        let advice = "To change it, use `test set --total`.";
         Ok(match (before.map(|it| (it.total_source(), it.total)), self.declared_total) {
             (None, declared) | (Some((TotalSource::Solution, _)), declared @ Some(_)) => {
                 request.solution_max_score = declared;
@@ -140,12 +167,12 @@ impl Bundle {
         if self.has_setup && !settings.setup_approved {
             warnings.push(
                 "The tests have a setup.sh, which runs with network. Nothing is checked until an administrator \
-                 reads it with `checker review COURSE/ASSIGNMENT`, and approves it with --allow-setup.",
+                 reads it with `test review COURSE/ASSIGNMENT`, and approves it with --allow-setup.",
             );
         }
         if self.reads_history && !settings.history {
             warnings.push(
-                "The tests seem to run git, but they get no git history. To give it to them: `checker set \
+                "The tests seem to run git, but they get no git history. To give it to them: `test set \
                  COURSE/ASSIGNMENT --history`.",
             );
         }
@@ -201,7 +228,7 @@ impl Bundle {
             }
             None if files.pytest_functions.is_empty() => {
                 return Err(unusable(format!(
-                    "it has no pytest tests, and none of the files {}. To make tests from a solution, run `checker new`",
+                    "it has no pytest tests, and none of the files {}. To make tests from a solution, run `test new`",
                     ENTRY_POINTS[..4].join(", ")
                 )));
             }
@@ -219,6 +246,7 @@ impl Bundle {
             setup_digest,
             declared_total,
             file_notes: layout.map(|layout| files.describe(layout)).unwrap_or_default(),
+            marked: (judge == Judge::Runner).then(|| marked_copy(&zip)).transpose()?,
             zip,
             _packed: packed,
             reads_metadata,
@@ -228,6 +256,16 @@ impl Bundle {
             reads_history,
         })
     }
+}
+
+/// Copies a zip file under its own name, and names the current rules in the copy.
+fn marked_copy(zip: &Path) -> Result<(PathBuf, Scratch)> {
+    let scratch = Scratch::new()?;
+    let path = scratch.path().join(zip.file_name().unwrap_or_default());
+    let mut bytes = fs::read(zip).map_err(|error| Error::io(zip, error))?;
+    Rules::Current.mark(&mut bytes);
+    fs::write(&path, bytes).map_err(|error| Error::io(&path, error))?;
+    Ok((path, scratch))
 }
 
 /// Returns the length of the top-level folder's prefix, if the tests were zipped together with their enclosing folder.
@@ -316,6 +354,17 @@ mod tests {
             fs::write(path, content).unwrap();
         }
         folder
+    }
+
+    #[test]
+    fn only_changed_tests_get_the_current_rules() {
+        let tests = folder(&[("autograding.json", "{}")]);
+        let mut bundle = Bundle::open(tests.path()).unwrap();
+        let unmarked = blake3::hash(&fs::read(&bundle.zip).unwrap()).as_bytes().to_vec();
+        for (digest, expected) in [(vec![0; 32], Some(Rules::Current)), (unmarked, None)] {
+            bundle.keep_rules(&[v1::FileRef { digest, ..Default::default() }], None).unwrap();
+            assert_eq!(Rules::of_zip(File::open(bundle.upload_path()).unwrap()), expected);
+        }
     }
 
     #[test]

@@ -93,6 +93,7 @@ pub mod table;
 pub mod tar;
 pub mod team;
 pub mod test_files;
+pub mod test_rules;
 pub mod text;
 pub mod threads;
 pub mod time_request;

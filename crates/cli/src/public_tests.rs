@@ -2,6 +2,7 @@
 //! while the cluster is unreachable.
 
 use std::fs;
+use std::io::Cursor;
 use std::path::Path;
 use std::process::{Command, Output};
 use std::time::Duration;
@@ -15,6 +16,7 @@ use serde_json::Value;
 
 use crate::args::AssignmentRef;
 use crate::scratch::Scratch;
+use crate::test_rules::Rules;
 use crate::{Error, Result, Session, check, offline, output, runner, transfer};
 
 /// How long to wait for the cluster before using the saved tests.
@@ -40,7 +42,9 @@ impl Run {
         session: &Session,
     ) -> Result<Self> {
         let (checker, public) = find(assignment, session).await?;
-        let archive = archive(assignment, &public, session).await?;
+        let mut archive = archive(assignment, &public, session).await?;
+        // The local runner must treat an older checker's tests as the cluster's runners do.
+        Rules::of_zip(Cursor::new(&archive)).unwrap_or(Rules::Original).mark(&mut archive);
         let scratch = Scratch::new()?;
         let (tests, work) = (scratch.path().join("tests.zip"), scratch.path().join("work"));
         let v1::CheckerSettings { limits, image, .. } = checker.settings.unwrap_or_default();
@@ -64,7 +68,7 @@ impl Run {
             return Ok(());
         }
         let image = &self.image;
-        Err(Error::local_file(format!("the tests need the image {image}; `check run --remote=false` downloads it")))
+        Err(Error::local_file(format!("the tests need the image {image}; `test run --remote=false` downloads it")))
     }
 
     /// Runs the tests. The runner prints the result and prompts the user itself. Returns false if the tests couldn't

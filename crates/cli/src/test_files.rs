@@ -42,8 +42,7 @@ impl TestFiles {
         let is_own = !path.split('/').any(is_foreign);
         self.files.insert(path.into(), is_own && looks_like_test(path, text));
         if is_own && is_pytest_file(path) {
-            let is_test = |line: &&str| line.trim_start().trim_start_matches("async ").starts_with("def test");
-            let count = u32::try_from(text.lines().filter(is_test).count()).unwrap_or(u32::MAX);
+            let count = count_pytest_functions(text);
             self.pytest_functions.extend((count > 0).then(|| (path.to_owned(), count)));
         }
     }
@@ -125,6 +124,28 @@ fn is_pytest_file(path: &str) -> bool {
     stem.is_some_and(|stem| stem.starts_with("test_") || stem.ends_with("_test"))
 }
 
+/// Counts the test functions in a file, without fixtures and tests that are always skipped.
+fn count_pytest_functions(text: &str) -> u32 {
+    let (mut count, mut is_left_out, mut outer_indent) = (0_u32, false, None);
+    for line in text.lines() {
+        let code = line.trim_start();
+        let indent = line.len() - code.len();
+        if let Some(decorator) = code.strip_prefix('@') {
+            let name = decorator.split(['(', ' ']).next().and_then(|name| name.rsplit('.').next());
+            is_left_out |= matches!(name, Some("skip" | "fixture"));
+        } else if ["class ", "def ", "async def "].iter().any(|start| code.starts_with(start)) {
+            outer_indent = outer_indent.filter(|outer| indent > *outer);
+            if is_left_out {
+                outer_indent = outer_indent.or(Some(indent));
+            } else if outer_indent.is_none() && code.trim_start_matches("async ").starts_with("def test") {
+                count = count.saturating_add(1);
+            }
+            is_left_out = false;
+        }
+    }
+    count
+}
+
 fn looks_like_test(path: &str, text: &str) -> bool {
     let (folders, name) = path.rsplit_once('/').unwrap_or(("", path));
     let (stem, extension) = name.rsplit_once('.').unwrap_or((name, ""));
@@ -157,6 +178,14 @@ mod tests {
         ] {
             assert_eq!(looks_like_test(path, text), expected, "{path}");
         }
+    }
+
+    #[test]
+    fn fixtures_and_skipped_tests_have_no_points() {
+        let text = "@pytest.fixture\ndef test_data(): pass\n@unittest.skip(\n  'later')\nclass A:\n  def test_a(s): pass\n\
+                    class B:\n  @pytest.mark.skip\n  def test_b(s): pass\n  @pytest.mark.skipif(x)\n  def test_c(s): pass\n\
+                    async def test_d(): pass";
+        assert_eq!(count_pytest_functions(text), 2);
     }
 
     #[test]

@@ -3,11 +3,12 @@
 //! A file's points follow from the number of test functions in its text. A student's run can't change them, even if
 //! the file fails to load.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 use std::time::Duration;
 
-use lectern_cli::Result;
 use lectern_cli::test_files::Layout;
+use lectern_cli::{Error, Result};
 use lectern_grading::points::POINT;
 use serde::Deserialize;
 
@@ -15,6 +16,7 @@ use super::classroom::shares;
 use super::size::check_tests;
 use crate::check::{Step, Workspace, describe_failure};
 use crate::process::shell;
+use crate::state::remove;
 use crate::{Bundle, MAX_TEST_OUTPUT, Outcome, Report, Status, Test, truncate_middle};
 
 /// The folder with the submission, in which pytest starts.
@@ -56,7 +58,22 @@ pub fn prepare(workspace: &Workspace) -> Result<()> {
     if !is_package(workspace.bundle) {
         exclude.extend(files.paths().filter(|path| !path.contains('/')).filter(is_solved));
     }
-    workspace.add_bundle_files(subfolder(workspace.bundle), Layout::Pytest, &exclude)
+    workspace.add_bundle_files(subfolder(workspace.bundle), Layout::Pytest, &exclude)?;
+    remove_submitted_plugins(workspace)
+}
+
+/// Removes each `conftest.py` of the student's that pytest would load. It could skip tests, or break correct work.
+/// The folders above a test file are no symlinks, because the bundle's files are in place.
+fn remove_submitted_plugins(workspace: &Workspace) -> Result<()> {
+    let (files, folder) = (&workspace.bundle.files, Path::new(subfolder(workspace.bundle)));
+    let own: BTreeSet<_> = files.paths().map(|path| folder.join(path)).collect();
+    for test in files.pytest_functions.keys().map(|path| folder.join(path)) {
+        for plugin in test.ancestors().skip(1).map(|it| it.join("conftest.py")).filter(|it| !own.contains(it)) {
+            remove(&workspace.autograder().join("submission").join(&plugin))
+                .map_err(|error| Error::io(&plugin, error))?;
+        }
+    }
+    Ok(())
 }
 
 /// Runs each file of tests. The test functions share the checker's total.

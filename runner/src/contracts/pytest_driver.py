@@ -17,6 +17,7 @@ import sys
 sys.path = [folder for folder in sys.path if folder]
 
 import contextlib
+import inspect
 import json
 import multiprocessing
 import os
@@ -31,6 +32,18 @@ CPU_SECONDS = 10
 WALL_FACTOR = 3
 MAX_OUTPUT = 8000
 LIBRARY_FRAME = re.compile(r"^(\S*/lib/python\S*|<frozen [^>]*>):\d+: in .*\n(    .*\n)*", re.MULTILINE)
+SKIP_DECORATOR = re.compile(r"^\s*@(unittest\.)?skip\b", re.MULTILINE)
+
+
+def is_switched_off(item: Any) -> bool:
+    """Returns true if a test is always skipped. A conditional skip may depend on the student's code."""
+    for owner in (getattr(item, "cls", None), getattr(item, "function", None)):
+        if getattr(owner, "__unittest_skip__", False):
+            with contextlib.suppress(OSError, TypeError):
+                decorators = re.split(r"(?m)^\s*(?:class|def|async) ", inspect.getsource(owner))[0]
+                if SKIP_DECORATOR.search(decorators):
+                    return True
+    return bool(item.get_closest_marker("skip"))
 
 
 def describe(report: Any) -> str:
@@ -61,7 +74,7 @@ class Plugin:
 
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, items: Any) -> None:
-        wanted = [item for item in items if not item.get_closest_marker("skip")]
+        wanted = [item for item in items if not is_switched_off(item)]
         if not self.done:
             self.pipe.send({"cases": [item.nodeid for item in wanted]})
         items[:] = [item for item in wanted if item.nodeid not in self.done]

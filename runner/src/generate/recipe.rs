@@ -42,8 +42,9 @@ impl Recipe {
                     main.text.lines().find_map(|line| line.trim().strip_prefix("package ")?.split(';').next());
                 let class = package.map_or_else(|| stem(main).to_owned(), |it| format!("{}.{}", it.trim(), stem(main)));
                 let root = main.name.strip_suffix(&format!("/{}.java", class.replace('.', "/"))).unwrap_or(".");
+                // With the default class path, javac would use a submitted class file instead of compiling its source.
                 Self {
-                    build: Some(format!("javac -d /tmp/classes -sourcepath {} {path}", quote(root))),
+                    build: Some(format!("javac -d /tmp/classes -cp /tmp/classes -sourcepath {} {path}", quote(root))),
                     run: format!("java -cp /tmp/classes {}", quote(&class)),
                 }
             }

@@ -99,7 +99,7 @@ fn read(runner: &Runner, checker: &v1::Checker, files: &TestFiles) -> Result<(Bu
     if let Some(zip) = &files.samples {
         unpack(zip, samples.path(), runner.state())?;
     }
-    let read = if is_legacy(checker) { Bundle::read_legacy } else { Bundle::read };
+    let read = if is_legacy(checker) { Bundle::read_legacy } else { Bundle::read_stored };
     Ok((read(&files.bundle, runner.state())?, samples))
 }
 

@@ -76,7 +76,7 @@ async fn new(args: &runner::NewTestsArgs, session: &Session) -> Result<()> {
     notes.lines().for_each(output::note);
     output::bytes(&ended.stdout);
     if !session.is_json() {
-        output::note(&format!("To use them: checker set COURSE/ASSIGNMENT {}", args.output.display()));
+        output::note(&format!("To use them: test set COURSE/ASSIGNMENT {}", args.output.display()));
     }
     Ok(())
 }
@@ -95,13 +95,16 @@ async fn set(
     session: &Session,
 ) -> Result<()> {
     session.require_token()?;
-    let bundle = tests.bundle.as_deref().map(Bundle::open).transpose()?;
-    let public = tests.public.as_deref().map(Bundle::open).transpose()?;
+    let mut bundle = tests.bundle.as_deref().map(Bundle::open).transpose()?;
+    let mut public = tests.public.as_deref().map(Bundle::open).transpose()?;
     let v1::GetCheckerResponse { checker: before, has_trials, .. } = get(target, session).await?;
     if before.is_none() && bundle.is_none() {
         return Err(Error::usage(format!("{target} has no tests yet; name a zip or a folder with them")));
     }
     let before = before.unwrap_or_default();
+    if let Some(bundle) = &mut bundle {
+        bundle.keep_rules(&before.files, public.as_mut())?;
+    }
     let mut settings = apply_args(args, before.settings.unwrap_or_default()).map_err(Error::usage)?;
     if !has_trials && !settings.image.is_empty() {
         return Err(Error::usage("this server is too old for --image. Ask for an upgrade"));
@@ -147,7 +150,7 @@ async fn set(
         output::note("note: This server is too old to give the tests real dates and names. They get placeholders.");
     }
     if before.largest_max_score > 0 && before.total != checker.total {
-        output::note(&format!("note: Existing results keep the old total. To change them: checker rerun {target}"));
+        output::note(&format!("note: Existing results keep the old total. To change them: test rerun {target}"));
     }
     if let Some(bundle) = &tests.bundle {
         warn_about_attached_folder(target, bundle, session).await?;
@@ -280,7 +283,7 @@ async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
             describe(checker, &found).join("\n")
         ),
         Some(checker) => format!("{target}\n{}", describe(checker, &found).join("\n")),
-        None => format!("{target} has no tests. Set them with: checker set {target} BUNDLE"),
+        None => format!("{target} has no tests. Set them with: test set {target} BUNDLE"),
     })
 }
 
@@ -301,9 +304,9 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
             // Running public tests on a runner needs feature level 10. Trial runs need the same level, so `has_trials`
             // shows whether the cluster supports both.
             runs if runs > 0 && found.has_trials => {
-                format!("Public   students can use `check run`, and get {runs} a day on a runner")
+                format!("Public   students can use `test run`, and get {runs} a day on a runner")
             }
-            _ => "Public   students can use `check run`, but not on a runner".into(),
+            _ => "Public   students can use `test run`, but not on a runner".into(),
         });
     }
     lines.push(match settings.scores() {
@@ -328,7 +331,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         lines.push("History  the tests can read the git history of pushed work".into());
     }
     if settings.reads_metadata {
-        lines.push("Metadata the tests can read dates and names. After an extension, run `checker rerun`".into());
+        lines.push("Metadata the tests can read dates and names. After an extension, run `test rerun`".into());
     }
     if settings.results_per_day > 0 {
         lines.push(format!("Shown    {} a day", text::count(settings.results_per_day, "result", "results")));
@@ -342,9 +345,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         counts.waiting, counts.running, counts.checked
     ));
     if counts.failed > 0 {
-        lines.push(
-            "Failed   `checker results` says why. Fix the cause, then run `checker set` and `checker rerun`".into(),
-        );
+        lines.push("Failed   `test results` says why. Fix the cause, then run `test set` and `test rerun`".into());
     }
     lines.push(match found.runners {
         0 if found.paused_runners.is_empty() => "Runners  NONE asked for work in the last five minutes".into(),
@@ -510,7 +511,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
         |rerun: &v1::Rerun| json!({ "rerun": rerun_json(rerun), "impact": impact.as_ref().map(Impact::to_json) });
     if !yes && !input::is_interactive(session) {
         return session.show(to_json(&done), || {
-            format!("{preview}\nNothing was changed yet. To apply it: checker rerun {target} --yes")
+            format!("{preview}\nNothing was changed yet. To apply it: test rerun {target} --yes")
         });
     }
     let should_apply = yes || (changes > 0 && input::confirm(&format!("{preview}\nApply the new results?"))?);
@@ -525,7 +526,7 @@ async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Sess
     )
     .await?;
     session.show(to_json(&applied), || {
-        format!("{preview}\nApplied. To bring back the earlier scores: checker rerun {target} --undo")
+        format!("{preview}\nApplied. To bring back the earlier scores: test rerun {target} --undo")
     })
 }
 
@@ -600,7 +601,7 @@ async fn wait_for_rerun(target: &AssignmentRef, mut rerun: v1::Rerun, session: &
         progress.set_message(&format!("{} of {} checked", rerun.done, rerun.total));
         tokio::time::sleep(POLL_INTERVAL).await;
         let current = get(target, session).await?.rerun.filter(|current| current.rerun_id == rerun.rerun_id);
-        rerun = current.ok_or_else(|| Error::usage("somebody else has ended this rerun; look at `checker show`"))?;
+        rerun = current.ok_or_else(|| Error::usage("somebody else has ended this rerun; look at `test show`"))?;
     }
     progress.finish();
     Ok(rerun)

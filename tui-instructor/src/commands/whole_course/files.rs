@@ -106,6 +106,11 @@ impl Files {
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
-        Bundle::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
+        let bundle = Bundle::open(path)
+            .map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))?;
+        if bundle.upload_path() != path {
+            fs::copy(bundle.upload_path(), path).map_err(|error| Error::io(path, error))?;
+        }
+        Ok(bundle)
     }
 }
