@@ -293,3 +293,34 @@ fn colleague_cannot_undo_an_uncommitted_apply() {
     example.edit(TASK, "attempts = 6", "attempts = 7");
     example.course("apply", &["--yes"]).ok();
 }
+
+#[test]
+fn copy_outside_git_cannot_undo_a_colleague() {
+    let mut example = Example::new();
+    let (own, colleague) = (example.dir.clone(), example.class.cluster.path("colleague"));
+    example.dir.clone_from(&colleague);
+    example.course("pull", &["--course", "demo"]).ok();
+    example.dir.clone_from(&own);
+    example.edit(TASK, "# attempts = 5", "attempts = 5");
+    example.course("apply", &["--yes"]).ok();
+
+    example.dir = colleague;
+    example.edit("materials/welcome.md", "Start", "Begin");
+    example.course("apply", &["--yes"]).refused(REFUSED, "OLD_CHECKOUT");
+    example.course("pull", &[]).ok();
+    assert!(example.read(TASK).contains("attempts = 5") && example.read("materials/welcome.md").contains("Begin"));
+    example.course("apply", &["--yes"]).ok();
+
+    example.dir = own;
+    example.course("apply", &["--yes"]).refused(REFUSED, "OLD_CHECKOUT");
+    example.course("apply", &["--yes", "--overwrite", "welcome"]).ok();
+    example.assert_in_step();
+}
+
+#[test]
+fn module_is_recognised_by_its_materials() {
+    let example = Example::new();
+    example.edit("course.toml", "week-1", "first");
+    example.edit("course.toml", "Week 1", "First");
+    example.course("apply", &["--yes"]).refused(REFUSED, "LIKELY_RENAME");
+}

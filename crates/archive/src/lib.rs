@@ -20,6 +20,7 @@ mod course;
 pub mod folder;
 mod keys;
 mod kinds;
+mod last_sync;
 mod late_rule;
 mod manifest;
 pub mod merge;
@@ -41,6 +42,7 @@ pub use kinds::{
     About, Announcement, Assignment, Checker, Column, Comment, Group, Item, LatePolicy, Level, Material, Module, Moved,
     Override, Policy, Quiz, Rubric, Section, StoredFile, TeamSet, Units,
 };
+pub use last_sync::LastSync;
 pub use manifest::{FORMAT, VERSION};
 pub use normalize::normalize;
 pub use parts::{Fault, Fields, Kind, NEW_ACCESS_CODE, Part, PartId, Parts};

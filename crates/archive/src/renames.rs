@@ -28,7 +28,15 @@ pub fn renames(changes: &[&Difference], all: &[Difference], folder: &Parts, live
     removed.sort_by_key(|old| base.get(&old.id).is_none());
     let added = changes.iter().filter(|it| it.detail == Detail::OnlyInFolder);
     let rename = |new: &Part| {
-        let old = removed.iter().find(|old| old.id.kind == new.id.kind && is_alike(old, new))?;
+        // A module's name defaults to its key. Its materials would lose a release date that was set on the server.
+        let has_materials_of = |old: &Part| {
+            new.id.kind == Kind::Module && {
+                let materials = folder.materials_in(&new.id.key);
+                live.materials_in(&old.id.key).iter().any(|key| materials.contains(key))
+            }
+        };
+        let old =
+            removed.iter().find(|old| old.id.kind == new.id.kind && (is_alike(old, new) || has_materials_of(old)))?;
         Some(Rename { new: new.id.clone(), old: old.id.key.clone(), was_in_folder: base.get(&old.id).is_some() })
     };
     added.filter_map(|it| rename(in_folder.get(&it.part)?)).collect()

@@ -53,7 +53,8 @@ fn directories_give_modules_order_and_keys() {
 
 #[test]
 fn content_never_selects_tests_or_people() {
-    let paths = ["a.md", ".env", "users.csv", "assignments/old.md", "assignments/hw/solution/x.py"];
+    let paths =
+        ["a.md", ".env", "users.csv", "w1/autograding.json", "assignments/old.md", "assignments/hw/solution/x.py"];
     for (content, expected) in [("'**'", "/a"), ("'assignments/*'", "/old")] {
         let mut files = repository(&format!("content = [{content}]\npeople.users = 'users.csv'"), &paths);
         files.insert("assignments/hw/task.md".into(), "+++\ntitle = 'A'\npoints = 1\n+++\n".into());

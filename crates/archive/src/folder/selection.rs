@@ -11,9 +11,10 @@ use super::{
 use crate::check::is_safe_path;
 
 /// Words in the names of files that students probably shouldn't get.
-const PRIVATE_WORDS: [&str; 16] = [
+const PRIVATE_WORDS: [&str; 17] = [
     "answer",
     "autograder",
+    "autograding",
     "exam",
     "final",
     "grade",
@@ -83,7 +84,9 @@ impl Selection {
     pub(super) fn has(&self, path: &str) -> bool {
         let is_own =
             path == COURSE_FILE || path == SYLLABUS || (path.starts_with(QUESTIONS) && extension(path) == "toml");
-        (path.starts_with(MATERIALS) || self.entry(path).is_some())
+        // `test new` may have written its expected outputs into a directory with notes.
+        let is_selected = self.entry(path).is_some() && super::file_name(path) != "autograding.json";
+        (path.starts_with(MATERIALS) || is_selected)
             && !is_own
             && is_visible(path)
             && !self.excluded.iter().any(|glob| prefixes(path).any(|prefix| glob.is_match(prefix)))

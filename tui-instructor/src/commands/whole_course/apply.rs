@@ -10,6 +10,7 @@ use lectern_client::Code;
 use lectern_proto::v1::rule_change::Request;
 use serde_json::{Value, json};
 
+use super::copies::SyncFile;
 use super::directory::{Directory, Pulled};
 use super::engine::{self, Comparison, Plan, Wanted};
 use super::files::Files;
@@ -61,6 +62,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     if !session.is_json() && (has_changes || review.has_conflicts(folder)) {
         output::verbatim(&format!("{shown}\n"));
     }
+    require_no_undo(&review.sorted(folder).conflicts, &review.made_elsewhere, &folder.dir)?;
     require_no_conflicts(&review.sorted(folder).conflicts)?;
     if let Some(reason) = review.outdated.as_ref().filter(|_| has_changes && !args.force) {
         let message = format!("{reason}, so it may undo newer edits. Get them with git, or apply anyway with --force");
@@ -109,11 +111,29 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
         // record of them is no longer needed.
         pulled.write(BTreeSet::new())?;
     }
+    let comparison = &review.comparison;
+    if let Some(file) = SyncFile::new(&folder.dir, &comparison.live, session) {
+        file.record(&comparison.live, &comparison.parts, &comparison.merge(&review.sorted(folder).changes)?.1)?;
+    }
     session.show(value, || match (is_new, has_changes) {
         (true, _) => format!("Created {slug}. To show it to students: course publish {slug}"),
         (false, true) => format!("Applied to {slug}."),
         (false, false) => shown,
     })
+}
+
+/// Fails if the folder has old values of parts that another copy of it has changed.
+fn require_no_undo(conflicts: &[&Difference], made_elsewhere: &BTreeSet<String>, dir: &Path) -> Result<()> {
+    let Some(part) = conflicts.iter().map(|it| &it.part).find(|it| made_elsewhere.contains(&it.key)) else {
+        return Ok(());
+    };
+    let message = format!(
+        "another copy of the folder has changed {part}, so nothing was changed. Get that with `course pull {}`, or \
+         undo it with `--overwrite {}`",
+        dir.display(),
+        part.key
+    );
+    Err(Error::refused(Code::FailedPrecondition, "OLD_CHECKOUT", message))
 }
 
 /// Fails if the plan would create a second copy of a part whose key has changed.
@@ -216,6 +236,8 @@ struct Review {
     checkout: Option<Checkout>,
     /// A warning that the git checkout may be older than the one last applied to the course, or `None` if it isn't.
     outdated: Option<String>,
+    /// The keys of the parts that another copy of a folder outside git has changed.
+    made_elsewhere: BTreeSet<String>,
     /// The plan's effect on grades, or `None` if there was no preview.
     impact: Option<Impact>,
     /// The effect on grades if the user added `--lower`. Only set if some grades are kept from falling without it.
@@ -242,7 +264,12 @@ impl Review {
         let pulled = Pulled::new(&args.folder.dir, &live.course_id, session);
         let wanted = Wanted { pulled: pulled.read()?, ..directory.wanted(Some(&slug)) };
         let base = live.base.clone().unwrap_or_default();
-        let comparison = Comparison::new(&wanted, live, base)?;
+        let mut comparison = Comparison::new(&wanted, live, base)?;
+        // A folder that two machines share may have been edited back on purpose, so its owner decides.
+        let made_elsewhere = match SyncFile::new(&args.folder.dir, &comparison.live, session) {
+            Some(file) => file.attribute(&mut comparison, Side::Both)?,
+            None => BTreeSet::new(),
+        };
         check_overwrite(&comparison, &args.folder)?;
 
         let sorted = sort(&comparison.differences, &args.folder);
@@ -273,7 +300,7 @@ impl Review {
                 .lacks(applied)
                 .or_else(|| checkout.lacks_uncommitted(applied, &base.uncommitted()).filter(|_| !is_own))
         });
-        Ok(Self { wanted, comparison, plan, is_new, is_too_long, checkout, outdated, impact, lowered })
+        Ok(Self { wanted, comparison, plan, is_new, is_too_long, checkout, outdated, made_elsewhere, impact, lowered })
     }
 
     fn sorted(&self, args: &FolderArgs) -> Sorted<'_> {

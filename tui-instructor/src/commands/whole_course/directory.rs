@@ -248,13 +248,18 @@ impl Pulled {
         Self(session.profiles().dirs().state.join("pulled").join(&name[..32]))
     }
 
+    /// Returns the path of another local record of this folder and course.
+    pub fn sibling(&self, extension: &str) -> PathBuf {
+        self.0.with_extension(extension)
+    }
+
     /// Returns true if this checkout applied `revision`, which comes from the merge base.
     pub fn has_applied(&self, revision: &str) -> Result<bool> {
-        Ok(private_file::read(&self.0.with_extension("applied"))?.as_deref() == Some(revision))
+        Ok(private_file::read(&self.sibling("applied"))?.as_deref() == Some(revision))
     }
 
     pub fn set_applied(&self, revision: &str) -> Result<()> {
-        private_file::replace(&self.0.with_extension("applied"), revision)
+        private_file::replace(&self.sibling("applied"), revision)
     }
 
     pub fn read(&self) -> Result<BTreeSet<String>> {

@@ -33,6 +33,11 @@ pub fn executables(dir: &Path) -> Option<BTreeSet<String>> {
     Some(entries.split('\0').filter_map(path).collect())
 }
 
+/// Returns true if `dir` is in a git checkout.
+pub fn is_checkout(dir: &Path) -> bool {
+    git(dir, &["rev-parse", "--show-prefix"]).is_some()
+}
+
 impl Checkout {
     /// Reads the git status of the course folder `dir`. Returns `None` if it isn't in a git checkout.
     pub fn open(dir: &Path, folder: &Folder) -> Option<Self> {

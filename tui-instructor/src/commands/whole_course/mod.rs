@@ -12,6 +12,7 @@
 
 mod apply;
 pub mod bundles;
+mod copies;
 mod copy;
 mod create;
 mod directory;
@@ -27,6 +28,7 @@ mod line_ends;
 mod listing;
 mod live;
 mod load;
+mod order;
 mod pull;
 mod report;
 mod send;

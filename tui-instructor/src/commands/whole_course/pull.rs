@@ -12,6 +12,7 @@ use lectern_cli::{Error, Result, Session, output, text};
 use serde_json::{Value, json};
 
 use super::apply::{check_overwrite, is_overwritten, require_no_conflicts};
+use super::copies::SyncFile;
 use super::directory::{Directory, Pulled};
 use super::engine::Comparison;
 use super::files::Files;
@@ -51,6 +52,9 @@ async fn create(dir: &Path, slug: &str, session: &Session) -> Result<()> {
     // course. Record that commit as pulled, so that `course apply` doesn't reject the folder as outdated.
     let seen = base.revision().into_iter().collect();
     record(dir, &live.parts, &Parts::default(), &live, base, seen, session).await?;
+    if let Some(file) = SyncFile::new(dir, &live, session) {
+        file.record(&live, &live.parts, &live.parts)?;
+    }
     if let Err(error) = Directory::open(dir).and_then(|directory| verify(directory, &live.parts, &live)) {
         output::note(&format!("warning: {error}"));
     }
@@ -104,7 +108,11 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let mut wanted = directory.wanted(Some(&slug));
     wanted.pulled = Pulled::new(dir, &live.course_id, session).read()?;
     let base = live.base.clone().unwrap_or_default();
-    let comparison = Comparison::new(&wanted, live, base)?;
+    let mut comparison = Comparison::new(&wanted, live, base)?;
+    let sync_file = SyncFile::new(dir, &comparison.live, session);
+    if let Some(file) = &sync_file {
+        file.attribute(&mut comparison, Side::Server)?;
+    }
     check_overwrite(&comparison, &args.folder)?;
     let (sorted, reporter) =
         (sort(&comparison.differences, &args.folder), Reporter::new(&wanted.course.about.time_zone));
@@ -133,6 +141,9 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     let is_deleted = |id: &PartId| sorted.undeleted.iter().any(|it| it.part == *id && it.side == Side::Server);
     let deleted = Parts(comparison.parts.0.iter().filter(|part| is_deleted(&part.id)).cloned().collect());
     record(dir, &target, &deleted, &comparison.live, comparison.base.clone(), wanted.pulled, session).await?;
+    if let Some(file) = &sync_file {
+        file.record(&comparison.live, &target, &comparison.live.parts)?;
+    }
     verify(directory.reread(dir, &comparison.live)?, &target, &comparison.live)?;
 
     let value = json!({

@@ -241,7 +241,7 @@ impl Planner<'_> {
             0 => Some(self.target_points(slug)).filter(|points| *points > 0 && self.differs_in(&part, "total")),
             total => Some(total),
         };
-        let note = format!("Earlier results of {slug} stay. To update them: checker rerun {}/{slug}", self.course);
+        let note = format!("Earlier results of {slug} stay. To update them: test rerun {}/{slug}", self.course);
         let note = (has_new_tests && !self.is_new(&part)).then_some(note);
         let needs_upload = has_new_tests || self.differs_in(&part, "public");
         let request = v1::SetCheckerRequest { settings: Some(settings), total, ..self.checker_request(&part) };
