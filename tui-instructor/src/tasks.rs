@@ -91,13 +91,15 @@ pub const TASKS: &[Task<Instructor>] = &[
     .opens(build)
     .then(&actions::PUBLISH),
     Task::new(
-        "Change a due date",
+        "Move a deadline by some days",
         ASSIGNMENT,
         "assignment edit {} --due fri",
-        "move postpone set deadline opens closes attempts",
+        "postpone push back shift delay extend due dates week later everybody",
     )
-    .opens(|it, cx| cx.push(BuilderScreen::new(hw(it), Part::Dates)))
-    .then(&actions::EDIT),
+    .opens(move_dates),
+    Task::new("Change a due date", ASSIGNMENT, "assignment edit {} --due fri", "set deadline opens closes attempts")
+        .opens(|it, cx| cx.push(BuilderScreen::new(hw(it), Part::Dates)))
+        .then(&actions::EDIT),
     Task::new(
         "Give an extension",
         ASSIGNMENT,
@@ -296,6 +298,12 @@ fn people(place: &Place, cx: &mut Cx<'_>) {
 fn duplicate(place: &Place, cx: &mut Cx<'_>) {
     if let Some(it) = assignment_of(place, cx.model) {
         cx.push(batch::duplicate(it, &cx.model.cache.assignments[place.split().0], cx.model));
+    }
+}
+
+fn move_dates(place: &Place, cx: &mut Cx<'_>) {
+    if let Some(it) = assignment_of(place, cx.model) {
+        cx.push(batch::move_dates(place.split().0, vec![it.clone()], cx.model));
     }
 }
 

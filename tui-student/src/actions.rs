@@ -81,9 +81,10 @@ const OUTBOX_GROUP: Group = Group { name: "outbox", title: "The outbox", actions
 /// The outbox screen.
 pub const OUTBOX_SCOPE: Scope = Scope { name: "outbox", title: "Outbox", groups: &[&OUTBOX_GROUP, &LIST] };
 /// Opens the list of the user's ssh keys.
-pub const SSH_KEYS: Action = Action::new("ssh-keys", &["K"], "ssh keys", "Add or remove your public keys for ssh.");
+pub const SSH_KEYS: Action =
+    Action::new("ssh-keys", &["K"], "ssh keys", "Show your public keys for ssh, to add or remove one.");
 /// Adds an ssh key.
-pub const ADD_KEY: Action = Action::new("add", &["+"], "add", "Add a public key by pasting it.").in_bar();
+pub const ADD_KEY: Action = Action::new("add", &["a", "+"], "add", "Add a public key by pasting it.").in_bar();
 /// Removes the selected ssh key.
 pub const REMOVE_KEY: Action = Action::new("remove", &["x"], "remove", "Remove the selected key.").in_bar();
 const KEYS_GROUP: Group = Group { name: "ssh-keys", title: "Ssh keys", actions: &[ADD_KEY, REMOVE_KEY] };
@@ -203,12 +204,12 @@ pub const EDIT_FILE: Action = Action::new(
 .in_bar();
 /// Creates a file in the working folder.
 pub const NEW_FILE: Action =
-    Action::new("new-file", &["n"], "new file", "Name a new file, and open it in your editor.").in_bar();
+    Action::new("new-file", &["a", "n"], "add file", "Create a file, and open it in your editor.").in_bar();
 /// Asks why the selected test failed.
-pub const WHY: Action = Action::new("why", &["a"], "ask why", "Ask why the selected test failed.").in_bar();
+pub const WHY: Action = Action::new("why", &["w"], "why", "Explain why the selected test failed.").in_bar();
 /// Sends a failed test and the student's code to the tutor.
 pub const ASK_TUTOR_ABOUT_TEST: Action =
-    Action::new("ask", &["a"], "ask the tutor", "Send the test's result and your code to the tutor.").in_bar();
+    Action::new("ask", &["a"], "ask the tutor", "Ask the tutor, with the test's result and your code.").in_bar();
 /// Sends a failed test and the student's code to the staff.
 pub const ASK_STAFF_ABOUT_TEST: Action =
     Action::new("hand-over", &["i"], "instructor", "Send the test's result and your code to your instructor.").in_bar();
@@ -299,7 +300,7 @@ pub const VERSION: Group = Group { name: "version", title: "Another version", ac
 /// Submits the work shown on the submission screen.
 pub const SUBMIT: Action = Action::new("submit", &["ctrl-s"], "submit", "Submit this work.").in_bar().in_text();
 /// Adds files to the submission.
-pub const ADD_FILES: Action = Action::new("add-files", &["f"], "files", "Choose files or a directory.").in_bar();
+pub const ADD_FILES: Action = Action::new("add-files", &["a", "f"], "add files", "Add files or a directory.").in_bar();
 /// Toggles whether the submission includes the draft's text.
 pub const ADD_DRAFT: Action =
     Action::new("add-draft", &["d"], "with draft", "Include or leave out the text of your draft.").in_bar();
@@ -431,7 +432,8 @@ pub const GRADE: Group =
     Group { name: "grade", title: "A grade", actions: &[REGRADE, NEXT_FILE, TO_ASSIGNMENT, NEXT_PANEL] };
 
 /// Creates a new team.
-pub const CREATE_TEAM: Action = Action::new("begin-team", &["+"], "new team", "Start a team of your own.").in_bar();
+pub const CREATE_TEAM: Action =
+    Action::new("begin-team", &["a", "+"], "new team", "Create a team of your own.").in_bar();
 /// Leaves the student's current team.
 pub const LEAVE_TEAM: Action = Action::new("leave-team", &["x"], "leave", "Leave your team.").in_bar();
 const TEAM_GROUP: Group = Group { name: "team", title: "Teams", actions: &[CREATE_TEAM, LEAVE_TEAM] };

@@ -38,7 +38,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
             refuse("over ssh, tests can only run on the server; leave out --remote")
         }
         Command::Check(CheckCommand::Run(args)) if args.paths.iter().any(|path| path != Path::new("-")) => {
-            refuse("the server can't read your files; send one as input: check run ASSIGNMENT --name FILE < FILE")
+            refuse("the server can't read your files; send one as input: test run ASSIGNMENT --name FILE < FILE")
         }
         Command::Outbox(_) => refuse("there is no outbox over ssh: work is submitted at once, or refused"),
         Command::Shared(SharedCommand::WhoAmI | SharedCommand::TimeZone { .. } | SharedCommand::Password(_))

@@ -33,7 +33,7 @@ impl Program for Student {
 
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = actions::SCOPES;
-    const DEFERS_CHANGES: bool = true;
+    const GATHERS_CHANGES: bool = true;
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = actions::NOT_FOR_GUESTS;
 
     fn dock(model: &Model) -> Option<Dockable<Self>> {

@@ -245,7 +245,7 @@ impl ClientError {
             }
             Self::OutcomeUnknown { key: None, .. } => "repeat it: only the new answer counts".into(),
             Self::Queued { .. } => {
-                "`outbox list` shows the queued work, `outbox send` submits it, `outbox discard` deletes it".into()
+                "`outbox list` shows the queued work, `outbox send` submits it, `outbox delete` deletes it".into()
             }
             Self::PastLockDate { .. } => "`late-work list COURSE` shows your instructor's decision".into(),
             Self::Usage { .. } => "see --help".into(),
@@ -279,7 +279,7 @@ fn refusal_advice(reason: &str) -> &'static str {
         "RECEIPT_KEY_UNKNOWN" => {
             "`receipt keys` gets the keys from the server; --key takes one that somebody you trust gave you"
         }
-        "RECEIPT_CHANGED" => "`receipt save` gets a new one while the server still has the submission",
+        "RECEIPT_CHANGED" => "`receipt download` gets a new one while the server still has the submission",
         "QUOTA_EXCEEDED" => "submit less, or ask your instructor for more space",
         "INTERNAL" => "try again; if it happens again, tell the operator",
         "NOT_AN_OPERATOR" => {

@@ -176,7 +176,7 @@ async fn report(submission: &v1::Submission, counted: Option<v1::Counted>, headl
         Ok(_) => format!("receipt: `lectern-student receipt show {assignment} --attempt {attempt}`"),
         Err(error) if guest::is_on() => format!("There is no signed receipt yet: {error}\nPush again to get it."),
         Err(error) => format!(
-            "There is no signed receipt yet: {error}\n`lectern-student receipt save {assignment} --attempt {attempt}` gets it later."
+            "There is no signed receipt yet: {error}\n`lectern-student receipt download {assignment} --attempt {attempt}` gets it later."
         ),
     };
     output::note(receipt.trim_end());

@@ -3,7 +3,7 @@
 //! ```
 //! use lectern_tui_kit::action::{Action, Group, Scope};
 //!
-//! const SUBMIT: Action = Action::new("submit", &["ctrl-s"], "submit", "Hand in what is in the editor.").in_bar().in_text();
+//! const SUBMIT: Action = Action::new("submit", &["ctrl-s"], "submit", "Submit what is in the editor.").in_bar().in_text();
 //! const EDITOR: Group = Group { name: "editor", title: "Editor", actions: &[SUBMIT] };
 //! const SCOPE: Scope = Scope { name: "editor", title: "Writing", groups: &[&EDITOR] };
 //! assert!(SCOPE.actions().any(|action| *action == SUBMIT));
@@ -98,7 +98,7 @@ pub const HELP: Action =
         .in_bar()
         .in_text();
 /// Opens the finder.
-pub const PALETTE: Action = Action::new("palette", &[":", "ctrl-p"], "find", "Search pages and commands.").in_bar();
+pub const PALETTE: Action = Action::new("palette", &[":", "ctrl-p"], "find", "Find a task or a page by name.").in_bar();
 /// Shows or hides the cluster panel.
 pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show or hide the live panel of the servers.");
 /// Reloads the screen's data from the server.

@@ -36,9 +36,8 @@ pub trait Program: Debug + Sized + 'static {
     /// Whether this crate should report connection problems and the cluster's health. Set it to false in a program
     /// that already shows the status of every node.
     const REPORTS_CONNECTION: bool = true;
-    /// Whether hidden screens wait with changes until they are shown, and course-wide changes are gathered for a few
-    /// seconds. Set it in a program that a whole class has open.
-    const DEFERS_CHANGES: bool = false;
+    /// Whether course-wide changes are gathered for a few seconds. Set it in a program that a whole class has open.
+    const GATHERS_CHANGES: bool = false;
     /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
     const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
 

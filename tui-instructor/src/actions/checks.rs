@@ -35,7 +35,7 @@ pub const SIMILAR: Action = Action::new("similar", &["%"], "similar", "Find pass
 pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Similar submissions", groups: &[&LIST] };
 /// Opens a case about two similar submissions. A case is a private thread for the staff.
 pub const OPEN_CASE: Action =
-    Action::new("case", &["a"], "add case", "Open a private thread about this pair for the staff.").in_bar();
+    Action::new("case", &["a"], "add case", "Create a private thread about this pair for the staff.").in_bar();
 const PASSAGES: Group = Group { name: "passages", title: "Similar passages", actions: &[OPEN_CASE] };
 /// Key bindings for the screen that shows the passages that two submissions have in common.
 pub const PASSAGES_SCOPE: Scope =

@@ -12,17 +12,18 @@ pub const DUPLICATE: Action =
     Action::new("duplicate", &["d"], "duplicate", "Duplicate the assignment, or repeat it weekly.").in_bar();
 /// Moves the dates of the selected assignments.
 pub const MOVE_DATES: Action =
-    Action::new("move-dates", &[">"], "move dates", "Move the dates of the selected assignments by some days.");
+    Action::new("move-dates", &[">"], "move dates", "Move the dates of the selected assignments by some days.")
+        .in_bar();
 /// Saves everybody's work to a folder.
 pub const FETCH_WORK: Action =
-    Action::new("fetch", &["E"], "fetch work", "Export all submissions to a folder, with a sheet for grades.");
+    Action::new("fetch", &["E"], "download", "Download all submissions to a folder, with a sheet for grades.");
 /// Opens the selected student's page.
 pub const STUDENT_PAGE: Action =
     Action::new("student", &["I"], "student", "Show the student's grades, extensions, late days and questions.")
         .in_bar();
 /// Excuses students from work.
 pub const EXCUSE: Action =
-    Action::new("excuse", &["x"], "excuse", "Excuse the selected work, so that it doesn't count.").in_bar();
+    Action::new("excuse", &["-"], "excuse", "Excuse the selected work, so that it doesn't count.").in_bar();
 
 /// Starts typing scores into the gradebook.
 pub const TYPE_SCORES: Action =

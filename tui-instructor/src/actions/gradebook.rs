@@ -117,7 +117,7 @@ pub const EXPORT_LIKE: Action =
 /// Exports the selected assignment's scores by criterion or question.
 pub const EXPORT_SCORES: Action = Action::new(
     "export-scores",
-    &["X"],
+    &["Q"],
     "by question",
     "Save the selected assignment's scores by criterion or question.",
 );

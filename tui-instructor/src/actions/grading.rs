@@ -24,7 +24,7 @@ pub const GRADERS_SCOPE: Scope = Scope { name: "graders", title: "Graders", grou
 /// Edits the assignment. The submission list uses this action instead of `EDIT`, because its selected row is a student,
 /// not the assignment.
 pub const EDIT_ASSIGNMENT: Action =
-    Action::new("edit", &["e"], "edit", "Change the assignment's title, points, dates and submission types.").in_bar();
+    Action::new("edit", &["e"], "edit", "Edit the assignment's title, points, dates and submission types.").in_bar();
 /// Opens the assignment's rubric.
 pub const RUBRIC: Action =
     Action::new("rubric", &["R"], "rubric", "Show the rubric: its criteria, points and levels.").in_bar();
@@ -41,7 +41,7 @@ pub const CHECKER_SCOPE: Scope =
     Scope { name: "checker", title: "Automatic tests", groups: &[&CHECKER, &READER_MOVES] };
 /// Hides the assignment's grades from students.
 pub const HIDE: Action =
-    Action::new("hide", &["H"], "hide", "Hide the grades of this assignment from students.").in_bar();
+    Action::new("hide", &["X"], "hide", "Hide the grades of this assignment from students.").in_bar();
 
 /// Posts or hides the selected student's grade.
 pub const POST_ONE: Action =
@@ -126,10 +126,10 @@ pub const SWITCH_PANEL: Action = Action::new(
 );
 /// Starts a comment on the selected criterion or line.
 pub const COMMENT: Action =
-    Action::new("comment", &["m"], "comment", "Write a comment on the selected criterion or line; Esc ends it.");
+    Action::new("comment", &["a", "m"], "comment", "Add a comment on the selected criterion or line; Esc ends it.");
 /// Starts selecting a line of the submission to comment on.
 pub const SELECT_LINE: Action =
-    Action::new("lines", &["i"], "lines", "Select a line to comment on with m; Esc ends it.");
+    Action::new("lines", &["i"], "lines", "Select a line to comment on with a; Esc ends it.");
 /// Opens the list of saved comments, where the grader can insert a comment or save the one being written.
 pub const SAVED_COMMENTS: Action = Action::new(
     "library",
@@ -183,7 +183,7 @@ pub const PREVIOUS_PART: Action =
 /// Shows the previous attempt, wrapping around from the first to the latest.
 pub const ATTEMPTS: Action = Action::new(
     "attempts",
-    &["a"],
+    &["<"],
     "other attempt",
     "Show the previous attempt; after the first, the latest. The grade belongs to the attempt that counts.",
 );
@@ -192,7 +192,7 @@ pub const SHOW_CHANGES: Action =
     Action::new("changes", &["d"], "changes", "Show what changed since the attempt before this one.");
 /// Compares with an earlier attempt, wrapping around after the first.
 pub const EARLIER_ATTEMPT: Action =
-    Action::new("earlier", &["a"], "earlier attempt", "Compare with the next earlier attempt.").in_bar();
+    Action::new("earlier", &["<"], "earlier attempt", "Compare with the next earlier attempt.").in_bar();
 const ATTEMPT_CHANGES: Group = Group { name: "attempt-changes", title: "Changes", actions: &[EARLIER_ATTEMPT] };
 /// Key bindings for the changes between two attempts.
 pub const ATTEMPT_CHANGES_SCOPE: Scope =

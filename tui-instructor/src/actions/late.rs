@@ -23,7 +23,7 @@ pub const LATE_RULES_SCOPE: Scope =
 
 /// Gives the selected student more units of an allowance, such as more late days.
 pub const GIVE_UNITS: Action =
-    Action::new("give", &["a"], "give more", "Give the student more late days or other units.").in_bar();
+    Action::new("give", &["a"], "give more", "Add late days or other units for the student.").in_bar();
 const BALANCES_GROUP: Group = Group { name: "balances", title: "Allowances", actions: &[GIVE_UNITS] };
 /// Key bindings for the list of students' allowances.
 pub const BALANCES_SCOPE: Scope =

@@ -39,7 +39,7 @@ pub const ADD: Action = Action::new("add", &["a"], "add", "Add an item to this l
 /// Edits the selected item.
 pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit the selected item.").in_bar();
 /// Deletes the selected item.
-pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete the selected item.").in_bar();
+pub const DELETE: Action = Action::new("delete", &["x", "delete"], "delete", "Delete the selected item.").in_bar();
 
 /// Opens the file picker, as an alternative to typing a path.
 pub const PICK_FILE: Action =
@@ -67,7 +67,7 @@ pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Import: preview"
 pub const ANSWER_YES: Action =
     Action::new("answer-yes", &["y"], "yes", "Save the change, and accept the offer.").in_bar();
 /// Answers no to a question about a change of rules.
-pub const ANSWER_NO: Action = Action::new("answer-no", &["n"], "no", "Decline the offer.").in_bar();
+pub const ANSWER_NO: Action = Action::new("answer-no", &["n"], "no", "Answer no to the offer.").in_bar();
 const ANSWERS: Group = Group { name: "consent", title: "Effect on grades", actions: &[ANSWER_YES, ANSWER_NO] };
 /// Key bindings for the question about a change of rules.
 pub const CONSENT_SCOPE: Scope = Scope { name: "consent", title: "Effect on grades", groups: &[&ANSWERS, &ROWS] };

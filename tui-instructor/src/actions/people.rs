@@ -13,7 +13,7 @@ pub const IMPORT: Action =
 pub const CODES: Action =
     Action::new("codes", &["K"], "codes", "Create one-time codes for people who never signed in.").in_bar();
 /// Changes the selected person's role or enrolment state.
-pub const ROLE: Action = Action::new("role", &["e"], "role", "Change a person's role or state.").in_bar();
+pub const ROLE: Action = Action::new("role", &["e"], "role", "Edit a person's role or state.").in_bar();
 
 /// Opens the join codes, which students use to enrol themselves.
 pub const JOIN_CODES: Action =
@@ -80,7 +80,7 @@ pub const SUSPEND_ACCOUNT: Action =
     Action::new("suspend-account", &["x"], "suspend", "Suspend or reactivate the account.").in_bar();
 /// Permanently deletes the selected account. Its grades and work are kept under a pseudonym.
 pub const ERASE: Action =
-    Action::new("erase", &["X"], "erase …", "Delete the account. Grades and work stay, under a pseudonym.");
+    Action::new("erase", &["X"], "delete …", "Delete the account. Grades and work stay, under a pseudonym.");
 /// Opens the list of links between accounts and identity providers.
 pub const LINKS: Action = Action::new("links", &["L"], "links", "Show the links to your institution's sign-in.");
 const ACCOUNTS_GROUP: Group =
@@ -90,7 +90,7 @@ pub const ACCOUNTS_SCOPE: Scope = Scope { name: "accounts", title: "Accounts", g
 
 /// Links an account to a person at an identity provider.
 pub const LINK: Action =
-    Action::new("link", &["a"], "link", "Link an account to a person at your institution.").in_bar();
+    Action::new("link", &["a"], "link", "Add a link from an account to a person at your institution.").in_bar();
 /// Removes the selected link.
 pub const UNLINK: Action =
     Action::new("unlink", &["x"], "unlink", "Remove the link and end the account's sign-ins.").in_bar();

@@ -5,10 +5,14 @@ use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 use super::classroom::BY_SECTION;
 use super::{COURSE, TIME_REQUESTS};
 
-/// Accepts a late-work request, which turns the work into a submission.
-pub const ACCEPT: Action =
-    Action::new("accept", &["y"], "accept", "Accept the work. It becomes a submission, at the time it was sent.")
-        .in_bar();
+/// Grants a late-work request, which turns the work into a submission.
+pub const ACCEPT: Action = Action::new(
+    "accept",
+    &["y"],
+    "grant",
+    "Grant the request. The work becomes a submission, at the time it was sent.",
+)
+.in_bar();
 /// Declines a late-work request. The work is kept but doesn't count.
 pub const DECLINE: Action =
     Action::new("decline", &["x"], "decline", "Decline the work. It is kept and does not count.").in_bar();
@@ -21,8 +25,8 @@ pub const REGRADES: Action = Action::new("regrades", &["R"], "regrades", "Show r
 /// Grants a regrade request, with a new score and a comment.
 pub const GRANT: Action =
     Action::new("grant", &["y"], "grant", "Grant the request with a new score and a comment.").in_bar();
-/// Denies a regrade request, with a comment.
-pub const DENY: Action = Action::new("deny", &["x"], "deny", "Deny the request with a comment.").in_bar();
+/// Declines a regrade request, with a comment.
+pub const DENY: Action = Action::new("deny", &["x"], "decline", "Decline the request with a comment.").in_bar();
 /// Reassigns a regrade request to another staff member.
 pub const REASSIGN: Action =
     Action::new("route", &["m"], "reassign", "Reassign the request to another staff member.").in_bar();

@@ -157,7 +157,7 @@ async fn note_earlier_starters(assignment: &AssignmentRef, session: &Session) {
     if history.is_ok_and(|history| history.starters.len() > 1) {
         output::note(&format!(
             "note: The earlier files stay in the students' git history. If they contain the solution, run: \
-             assignment update {assignment} --forget-starters"
+             assignment edit {assignment} --forget-starters"
         ));
     }
 }

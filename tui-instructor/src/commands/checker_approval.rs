@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::checker;
 
-/// The maximum number of files that `checker review` lists by name, besides those whose content it prints.
+/// The maximum number of files that `test review` lists by name, besides those whose content it prints.
 const MAX_LISTED: usize = 30;
 
 /// Lists the tests that await an administrator's approval, and the trusted courses, whose tests need no approval.
@@ -34,7 +34,7 @@ pub async fn list(session: &Session) -> Result<()> {
         });
         let mut lines =
             vec![text::table(&["assignment", "version", "set", "by", "image"], rows, "No tests wait for approval.")];
-        lines.extend(found.waiting.first().map(|it| format!("To read them: checker review {}", name(it))));
+        lines.extend(found.waiting.first().map(|it| format!("To read them: test review {}", name(it))));
         if !found.trusted_courses.is_empty() {
             lines.push(format!("Trusted courses: {}", found.trusted_courses.join(", ")));
         }
@@ -46,7 +46,7 @@ async fn current(target: &AssignmentRef, session: &Session) -> Result<v1::Checke
     checker::get(target, session).await?.checker.ok_or_else(|| Error::usage(format!("{target} has no tests")))
 }
 
-/// Runs `checker review`. Shows the container image and the test files, which get network access once they are
+/// Runs `test review`. Shows the container image and the test files, which get network access once they are
 /// approved. If `save` is given, also saves the files in that folder.
 pub async fn review(target: &AssignmentRef, save: Option<&Path>, session: &Session) -> Result<()> {
     let checker = current(target, session).await?;
@@ -94,7 +94,7 @@ pub async fn review(target: &AssignmentRef, save: Option<&Path>, session: &Sessi
         lines.push(if settings.setup_approved {
             "These tests are approved.".into()
         } else {
-            format!("To approve: checker approve {target} {}", checker.version)
+            format!("To approve: test approve {target} {}", checker.version)
         });
         lines.join("\n")
     })
@@ -121,7 +121,7 @@ pub async fn trust(course: String, trusted: bool, reason: String, session: &Sess
         if trusted {
             format!(
                 "All tests of {course} are approved, now and later. Its instructors can run any\nimage and program with \
-                 the runners' network access. Students' code stays offline.\nTo end this: checker trust {course} --revoke"
+                 the runners' network access. Students' code stays offline.\nTo end this: test trust {course} --revoke"
             )
         } else {
             format!("New tests of {course} need approval again. Approved tests stay approved.")

@@ -49,7 +49,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         let state = match (settings.setup_approved, checker.approved_files.is_empty()) {
             (true, true) => "approved",
             (true, false) => "approved, and unchanged since",
-            (false, _) => "WAITS for an administrator's approval (`checker review`)",
+            (false, _) => "WAITS for an administrator's approval (`test review`)",
         };
         lines.push(format!("Setup    {state}"));
     }
@@ -57,7 +57,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines.push(match trial.state() {
         CheckState::Checked => "Trial    found no problem".into(),
         CheckState::Failed => format!("Trial    FOUND {}", text::count(trial.problems.len(), "problem", "problems")),
-        CheckState::Running => "Trial    is running; `checker show` will have its findings".into(),
+        CheckState::Running => "Trial    is running; `test show` will have its findings".into(),
         CheckState::Waiting | CheckState::Unspecified => "Trial    waits for a runner".into(),
     });
     for (label, findings) in [("PROBLEM", &trial.problems), ("Note", &trial.notes)] {

@@ -59,7 +59,7 @@ pub async fn result(command: ResultCommand, session: &Session) -> Result<()> {
                 rows.iter().map(|row| results::parse_row(row)).collect()
             };
             if rows.is_empty() {
-                return Err(Error::usage("there are no rows; to remove the table, use `result clear`"));
+                return Err(Error::usage("there are no rows; to delete the table, use `result delete`"));
             }
             (change, rows)
         }

@@ -62,7 +62,7 @@ pub fn weight_scaling_note(groups: &[v1::AssignmentGroup]) -> Option<String> {
     };
     let shares: Vec<String> = groups.iter().filter_map(share).collect();
     let bonus = if total > HUNDRED_PERCENT {
-        "\nFor extra credit, make a group a bonus, which only adds: `group update … --bonus true`."
+        "\nFor extra credit, make a group a bonus, which only adds: `group edit … --bonus true`."
     } else {
         ""
     };
@@ -95,7 +95,7 @@ pub async fn warn_if_uncounted(assignment: &AssignmentRef, group: &str, session:
     if let Some(weighted) = groups.iter().find(is_weighted) {
         output::note(&format!(
             "{assignment} has no group, so it does not count: groups have weights in this course.\nTo put it into \
-             a group: assignment update {assignment} --group {}",
+             a group: assignment edit {assignment} --group {}",
             weighted.slug
         ));
     }

@@ -77,7 +77,7 @@ async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Res
         });
         let columns =
             [keep("question"), keep("kind"), cut("text"), spare("topics"), spare("difficulty"), keep("points")];
-        text::table(&columns, rows, "No questions match. To add some, use `question add` or `question import`.")
+        text::table(&columns, rows, "No questions match. To add some, use `question create` or `question import`.")
     })
 }
 

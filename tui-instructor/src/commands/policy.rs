@@ -52,7 +52,7 @@ fn apply_args(args: &PolicyArgs, mut policy: v1::GradingPolicy) -> std::result::
     let is_whole_rule = args.late_percent.is_some_and(|percent| percent > 0) && args.late_every.is_some();
     if edits_penalty && !is_whole_rule && has_late_steps(&policy) {
         return Err(
-            "these options cannot change the steps of this course's late rule; use `late set` or `late clear`".into()
+            "these options cannot change the steps of this course's late rule; use `late set` or `late delete`".into(),
         );
     }
     let mut late = policy.late.unwrap_or_default();

@@ -409,7 +409,7 @@ fn resolve_course<'a>(
     }
     let slug = &course.slug;
     Err(format!(
-        "this is not {slug}. If the file means this course, save its id once: course update {slug} --sis-id \
+        "this is not {slug}. If the file means this course, save its id once: course edit {slug} --sis-id \
          \"{course_id}\""
     ))
 }
@@ -524,7 +524,7 @@ fn renamed_notes(people: &[Person], members: &[v1::Enrollment], slug: &str) -> V
             login.into_iter().chain(has_new_name.then(|| format!(" --name {}", quote(&person.name)))).collect();
         let v1::PersonRef { name, username, .. } = account;
         (!options.is_empty()).then(|| {
-            format!("{name} ({username}) has another name in the file. An administrator can change it: account update {username}{options}")
+            format!("{name} ({username}) has another name in the file. An administrator can change it: account edit {username}{options}")
         })
     };
     let mut messages: Vec<String> = people.iter().filter_map(describe).collect();
@@ -658,7 +658,7 @@ mod tests {
         assert_eq!(lines(&group_by_course(&roster, &options, &courses).0), [("cs101", vec![2, 3])]);
         let (_, notes) =
             group_by_course(&self::roster("course_id,user_id,role\nx,s3,student\n", ""), &options, &courses);
-        assert!(notes[0].message.contains("course update cs101 --sis-id \"x\""), "{notes:?}");
+        assert!(notes[0].message.contains("course edit cs101 --sis-id \"x\""), "{notes:?}");
     }
 
     #[test]
@@ -769,7 +769,7 @@ mod tests {
         let members = [v1::Enrollment { person, sis_user_id: "s1".into(), ..v1::Enrollment::default() }];
         let notes = |text: &str| renamed_notes(&roster(text, "").people.people, &members, "cs101");
         let message = &notes("user_id,login_id,name\ns1,dan,Dan O'New\n")[0].message;
-        assert!(message.ends_with(r"account update dora --username 'dan' --name 'Dan O'\''New'"), "{message}");
+        assert!(message.ends_with(r"account edit dora --username 'dan' --name 'Dan O'\''New'"), "{message}");
         assert_eq!(notes("user_id,email\ns1,dora@example.org\n"), []);
     }
 }

@@ -50,7 +50,7 @@ fn parse_criteria(file: &Path, text: &str) -> Result<Vec<Criterion>> {
     let problem = |problem: String| Error::local_file(format!("{}, {problem}", file.display()));
     let criteria = lectern_items::read_rubric(text).map_err(|error| problem(error.to_string()))?;
     if criteria.is_empty() {
-        return Err(problem("it has no [[criterion]]; to remove a rubric, use `rubric remove`".into()));
+        return Err(problem("it has no [[criterion]]; to delete a rubric, use `rubric delete`".into()));
     }
     Ok(criteria)
 }

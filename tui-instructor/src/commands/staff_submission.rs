@@ -1,4 +1,4 @@
-//! The `submission add` subcommand, which submits work for a student.
+//! The `submission create` subcommand, which submits work for a student.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::{Error, Result, Session, course, folder, input, json, output, text, transfer};
@@ -41,7 +41,7 @@ pub async fn run(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
     Ok(())
 }
 
-/// Returns the confirmation for `submission add`. It mentions if a different attempt still counts towards the grade.
+/// Returns the confirmation for `submission create`. It mentions if a different attempt still counts towards the grade.
 pub fn describe(done: &v1::SubmitForStudentResponse) -> String {
     let name = done.student.as_ref().map(|student| text::clean(&student.name)).unwrap_or_default();
     let (at, timeliness) = (text::time(done.submitted_at_ms), if done.late { "late" } else { "on time" });

@@ -68,8 +68,8 @@ impl Example {
         let Self { assignment, old_zone, before, after } = self;
         format!(
             "No date moved, so {assignment} is now due {after} instead of {before}. To keep the times of day:\n  \
-             course update {slug} --time-zone {old_zone} --keep-times false\n  \
-             course update {slug} --time-zone {new_zone} --keep-times"
+             course edit {slug} --time-zone {old_zone} --keep-times false\n  \
+             course edit {slug} --time-zone {new_zone} --keep-times"
         )
     }
 }

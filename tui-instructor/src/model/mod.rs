@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 
 pub use lectern_cli::args::AssignmentRef;
 use lectern_proto::v1;
+use lectern_tui_kit::program::{Change, concerns};
 use lectern_tui_kit::shared::account;
 
 use grading_session::GradingSession;
@@ -60,6 +61,15 @@ pub struct Cache {
     pub holds: BTreeMap<AssignmentRef, Vec<v1::GradingHold>>,
     /// The first page of each course's gradebook.
     pub gradebooks: BTreeMap<String, v1::GetGradebookResponse>,
+}
+
+impl Cache {
+    /// Returns true if `change` can affect the courses, people, assignments or rules that screens load for the screens
+    /// above them. Submissions, grades and messages don't, and they are most of the events.
+    pub fn shared_data_changes(change: &Change) -> bool {
+        use v1::EventKind::{Account, Assignment, Course, Enrollment, Grading};
+        concerns(change, None, &[Account, Assignment, Course, Enrollment, Grading])
+    }
 }
 
 impl Model {

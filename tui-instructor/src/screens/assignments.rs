@@ -227,7 +227,11 @@ impl Listing<Instructor> for Assignments {
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
             (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
-            (OVERRIDES, Some(assignment)) => cx.push(screen_of(Overrides { hw: hw(assignment) })),
+            (OVERRIDES, Some(assignment)) => {
+                // The form for a new extension finds students by name.
+                cx.run(Effect::Read(Read::Directory(self.course.clone())));
+                cx.push(screen_of(Overrides { hw: hw(assignment) }));
+            }
             (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             (actions::LIVE_QUIZ, Some(assignment)) => cx.push(super::live_quiz::LiveQuizScreen::new(hw(assignment))),

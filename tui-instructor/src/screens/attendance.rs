@@ -1,6 +1,8 @@
 //! The attendance list of an assignment. Staff mark a student as present with one key. They can also display a
 //! temporary room code, which students enter to check themselves in.
 
+use std::collections::BTreeSet;
+
 use lectern_cli::attendance::{format_code, note, state, summary};
 use lectern_proto::v1::{self, Presence};
 use lectern_tui_kit::action::{Action, DOWN, REFRESH, Scope};
@@ -21,7 +23,8 @@ use super::form::FormScreen;
 use super::section_filter::{next_name, with_section};
 use super::words;
 use crate::actions::{
-    ABSENT, ADD_GUEST, ATTENDANCE_SCOPE, PRESENT, REST_ABSENT, ROOM_CODE, SECTION_FILTER, SHOW_CODE, UNMARK,
+    ABSENT, ADD_GUEST, ATTENDANCE_SCOPE, PRESENT, REST_ABSENT, REST_PRESENT, ROOM_CODE, SECTION_FILTER, SHOW_CODE,
+    UNMARK,
 };
 use crate::commands::attendance::describe_close;
 use crate::effects::{Change, Effect, Made, Message, Read};
@@ -42,6 +45,9 @@ const DIGITS: [[u8; 5]; 10] = [
     [7, 5, 7, 1, 7],
 ];
 
+/// The server takes this many students in one request.
+const MAX_MARKED_AT_ONCE: usize = 500;
+
 /// The screen for taking attendance.
 ///
 /// If the list is filtered to one section, new check-in codes are created for that section. A student from another
@@ -55,6 +61,8 @@ pub struct AttendanceScreen {
     /// The attendance marks that are being saved. Several can be in flight, so that the user can mark the next student
     /// without waiting.
     marks: Vec<ConfirmedChange<Change>>,
+    /// The usernames that were marked on this screen. The list shows a mark only once it has been read again.
+    marked_here: BTreeSet<String>,
     room_change: ConfirmedChange<Change>,
 }
 
@@ -70,6 +78,7 @@ impl AttendanceScreen {
             section: None,
             showing_code: false,
             marks: Vec::new(),
+            marked_here: BTreeSet::new(),
             room_change: ConfirmedChange::default(),
         }
     }
@@ -106,11 +115,15 @@ impl AttendanceScreen {
 
     fn mark(&mut self, presence: Presence, cx: &mut Cx<'_>) {
         let Some(row) = self.list.selected() else { return };
-        let users = vec![words::username(row.student.as_ref())];
+        let username = words::username(row.student.as_ref());
+        let users = vec![username.clone()];
         let mut change = ConfirmedChange::default();
         change.send(Change::MarkAttendance(v1::MarkAttendanceRequest { users, ..self.mark_request(presence) }), cx);
         self.marks.push(change);
-        if presence != Presence::Unspecified {
+        if presence == Presence::Unspecified {
+            self.marked_here.remove(&username);
+        } else {
+            self.marked_here.insert(username);
             self.list.act(&DOWN);
         }
     }
@@ -124,8 +137,29 @@ impl AttendanceScreen {
         })
     }
 
+    fn unmarked(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
+        let is_marked_here =
+            |row: &v1::AttendanceRow| self.marked_here.contains(&words::username(row.student.as_ref()));
+        self.room().filter(move |row| state(row).is_empty() && !is_marked_here(row))
+    }
+
+    fn confirm_rest_present(&mut self, cx: &mut Cx<'_>) {
+        let users: Vec<String> = self.unmarked().map(|row| words::username(row.student.as_ref())).collect();
+        let question = Confirm {
+            question: format!("Mark {} as present?", text::count(users.len() as u64, "student")),
+            consequence: "Students who already have a mark keep it.".into(),
+            yes: "mark present".into(),
+        };
+        let mark = |some: &[String]| {
+            let request = self.mark_request(Presence::Present);
+            Change::MarkAttendance(v1::MarkAttendanceRequest { users: some.to_vec(), ..request })
+        };
+        let change = Change::Several(users.chunks(MAX_MARKED_AT_ONCE).map(mark).collect());
+        self.room_change.ask(question, change, cx);
+    }
+
     fn confirm_rest_absent(&mut self, cx: &mut Cx<'_>) {
-        let own = self.room().filter(|row| state(row).is_empty()).count();
+        let own = self.unmarked().count();
         let whose = self.section.as_deref().map_or_else(|| "the whole list".into(), text::clean);
         let question = Confirm {
             question: format!("Mark the rest of {whose} as absent?"),
@@ -196,10 +230,13 @@ impl Screen<Instructor> for AttendanceScreen {
         match *action {
             PRESENT | ABSENT | UNMARK if self.showing_code => Some("Press tab to show the list first.".into()),
             PRESENT | ABSENT | UNMARK if self.list.selected().is_none() => Some("No student is selected.".into()),
-            ROOM_CODE | REST_ABSENT if self.list.value().is_none() => Some("The list is not loaded yet.".into()),
-            ROOM_CODE | REST_ABSENT if self.room_change.is_under_way() => {
+            ROOM_CODE | REST_ABSENT | REST_PRESENT if self.list.value().is_none() => {
+                Some("The list is not loaded yet.".into())
+            }
+            ROOM_CODE | REST_ABSENT | REST_PRESENT if self.room_change.is_under_way() => {
                 Some("The last change is still being saved.".into())
             }
+            REST_PRESENT if self.unmarked().next().is_none() => Some("Everyone has a mark.".into()),
             _ => None,
         }
     }
@@ -226,6 +263,7 @@ impl Screen<Instructor> for AttendanceScreen {
             }
             SHOW_CODE => self.showing_code = !self.showing_code,
             REST_ABSENT => self.confirm_rest_absent(cx),
+            REST_PRESENT => self.confirm_rest_present(cx),
             SECTION_FILTER => self.select_next_section(),
             REFRESH => self.load(cx),
             _ => return !self.showing_code && self.list.act(action),
@@ -260,6 +298,7 @@ impl Screen<Instructor> for AttendanceScreen {
                         self.showing_code = false;
                         cx.toast(Tone::Good, describe_close(done));
                     }
+                    Some(made @ Made::Several(_)) => super::batch::report(&made, "Marked as present.", cx),
                     _ => {}
                 }
                 self.load(cx);

@@ -85,15 +85,17 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
             Some(format!("{slug}: {} becomes {}", ctx.time(*due), ctx.time_and_zone(after)))
         },
     );
-    let form = Form::new([days, reason()]);
+    // Moving an opening date can take away work that students have begun, so it has to be asked for.
+    let form = Form::new([days, toggle("opens", "Opening date too", false), reason()]);
     FormScreen::new(format!("Move the dates of {names}"), "this", form, move |form| {
         let invalid = || FieldError { field: "days", message: "Type a number of days from -365 to 365.".into() };
         let days =
             form.text("days").parse::<i16>().ok().filter(|days| (-365..=365).contains(days)).ok_or_else(invalid)?;
         let update = |assignment: &v1::Assignment| {
             assignment_form::update(assignment, form.text("reason"), |it| {
-                let dates = [&mut it.unlock_at_ms, &mut it.due_at_ms, &mut it.lock_at_ms, &mut it.regrades_until_ms];
-                for ms in dates.into_iter().flatten() {
+                let opens = it.unlock_at_ms.as_mut().filter(|_| form.toggle("opens"));
+                let dates = [&mut it.due_at_ms, &mut it.lock_at_ms, &mut it.regrades_until_ms];
+                for ms in dates.into_iter().flatten().chain(opens) {
                     *ms = lectern_cli::dates::shift(*ms, Span::new().days(days), &zone).unwrap_or(*ms);
                 }
             })
@@ -101,7 +103,7 @@ pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model)
         Ok(Change::Several(assignments.iter().map(update).collect()).into())
     })
     .zone(course_zone)
-    .note("Moves the opening, due and closing dates. Students with an extension keep their own dates.")
+    .note("Moves the due and closing dates. Students with an extension keep their own dates.")
     .on_success(move |made, cx| report(made, &format!("Moved the dates of {names}."), cx))
 }
 
@@ -175,7 +177,7 @@ pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
 pub fn fetch_work(hw: &AssignmentRef) -> FormScreen {
     let form = Form::new([Field::paths("dir", "Folder").required().value(&format!("{}-{}", hw.course, hw.assignment))]);
     let hw = hw.clone();
-    FormScreen::new(format!("Fetch the work of {}", hw.assignment), "this", form, move |form| {
+    FormScreen::new(format!("Download the work of {}", hw.assignment), "this", form, move |form| {
         Ok(Change::FetchWork(hw.clone(), one_path(form, "dir")?).into())
     })
     .note("Saves a folder for each student, and grades.csv for `feedback upload`. Files that you edited are kept.")

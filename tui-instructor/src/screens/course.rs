@@ -30,7 +30,7 @@ use super::requests::Requests;
 use super::section_filter::BySection;
 use crate::actions::{self, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS};
 use crate::effects::{Effect, Message, Read};
-use crate::model::Model;
+use crate::model::{Cache, Model};
 use crate::program::{Cx, Instructor};
 
 /// The sections of the course screen, in tab order.
@@ -296,6 +296,10 @@ impl Screen<Instructor> for CourseScreen {
         for section in self.sections.iter_mut().flatten() {
             section.confirmed(request, cx);
         }
+    }
+
+    fn needs_while_hidden(&self, change: &Change, _model: &Model) -> bool {
+        Cache::shared_data_changes(change)
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_>) {

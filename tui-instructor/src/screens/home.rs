@@ -42,7 +42,7 @@ use crate::actions::{
     REQUESTS, SIGN_OUT, THREADS, WAITING,
 };
 use crate::effects::{Effect, Message, Read};
-use crate::model::Model;
+use crate::model::{Cache, Model};
 use crate::program::{Cx, Instructor};
 use overview::Overview;
 
@@ -439,6 +439,14 @@ impl Screen<Instructor> for HomeScreen {
             self.sign_out_request = cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
         }
         self.invitation_reply.confirmed(request, cx);
+    }
+
+    fn is_home(&self) -> bool {
+        true
+    }
+
+    fn needs_while_hidden(&self, change: &Change, _model: &Model) -> bool {
+        Cache::shared_data_changes(change)
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_>) {

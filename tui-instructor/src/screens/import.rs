@@ -14,7 +14,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::layout::Rect;
+use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use super::course_form;
@@ -25,6 +25,8 @@ use crate::effects::{self, Change, Effect, ImportFiles, Made, Message, Preview, 
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
+/// The height of the selected row's reason, below the table.
+const REASON_ROWS: u16 = 4;
 const PREVIEW_NOTE: &str = "You see the changes before they are saved.";
 
 /// Builds the form for importing a roster. If `course` is empty, the import covers every course named in the files.
@@ -251,7 +253,13 @@ impl Screen<Instructor> for PreviewScreen {
             canvas.lines(head, wrapped.into_iter().map(|part| Line::styled(part, style)));
         }
         let below = Rect { y: inner.y + rows + 1, height: inner.height.saturating_sub(rows + 1), ..inner };
-        self.table.view(below, canvas, true);
+        // The table cuts a long result, and a refusal ends with what to do.
+        let refusal = self.table.selected().filter(|row| row.action() == v1::ImportAction::Refused);
+        let reason = refusal.map(|row| text::clean(&row.message)).unwrap_or_default();
+        let reason_rows = if self.refused > 0 { REASON_ROWS.min(below.height / 3) } else { 0 };
+        let [table, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(reason_rows)]).areas(below);
+        self.table.view(table, canvas, true);
+        canvas.lines(footer, text::wrapped(&reason, footer.width, theme.warn));
     }
 }
 

@@ -7,6 +7,7 @@ use lectern_tui_kit::program::{Change as Changed, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::shared::discussion::WriteScreen;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -19,7 +20,9 @@ use super::fields::reason;
 use super::form::{FieldError, FormScreen};
 use super::section_filter::{next_name, with_section};
 use super::words;
-use crate::actions::{ADD_TIME, ADD_TIME_FOR_ALL, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL, SECTION_FILTER};
+use crate::actions::{
+    ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL, SECTION_FILTER,
+};
 use crate::cli::parse_minutes;
 use crate::commands::proctoring::{added, answered, describe_reopening, has_ended, left_ms, state, summary, time_left};
 use crate::effects::{Change, Effect, Made, Message, Read};
@@ -120,6 +123,7 @@ impl Screen<Instructor> for LiveQuizScreen {
                 cx.push(reopen_form(&self.hw, self.selection(false), sees_results));
             }
             REOPEN_ALL => cx.push(reopen_form(&self.hw, self.selection(true), self.room().any(|it| it.sees_results))),
+            ANNOUNCE_DURING_QUIZ => cx.push(WriteScreen::announcement(&self.hw.course)),
             SECTION_FILTER => self.select_next_section(),
             REFRESH => self.load(cx),
             _ => return self.list.act(action),

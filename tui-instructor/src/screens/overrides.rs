@@ -1,6 +1,8 @@
 //! The list and form for an assignment's extensions. An extension gives a student or section different dates, more
 //! attempts or more quiz time, or excuses them from the assignment.
 
+use std::rc::Rc;
+
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 use lectern_cli::section::{InSection, Section};
@@ -21,11 +23,15 @@ use super::course_form::zone_of;
 use super::fields::{check_number, earlier_date, number, reason, toggle};
 use super::form::{FieldError, FormScreen};
 use super::listing::{Listing, Rows};
+use super::people::has_page;
 use super::words;
 use crate::actions::{self, DELETE};
 use crate::effects::{Change, Effect, Message, Read};
 use crate::model::{AssignmentRef, Model, names};
 use crate::program::Cx;
+
+/// The form lists at most this many students who match a typed name.
+const MAX_LISTED_NAMES: usize = 3;
 
 /// The list of an assignment's extensions, which the API calls overrides.
 pub struct Overrides {
@@ -40,7 +46,7 @@ impl Listing for Overrides {
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
     const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const NO_SELECTION_MESSAGE: &'static str = "No extension is selected.";
-    const DELETED_MESSAGE: &'static str = "Extension ended.";
+    const DELETED_MESSAGE: &'static str = "Extension deleted.";
 
     fn scope(&self) -> &'static Scope {
         &actions::OVERRIDES_SCOPE
@@ -79,9 +85,9 @@ impl Listing for Overrides {
     fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let it = rows.selected().filter(|_| *action == DELETE)?;
         let question = Confirm {
-            question: format!("End the extension for {} in {}?", target_label(it), self.hw.assignment),
+            question: format!("Delete the extension for {} in {}?", target_label(it), self.hw.assignment),
             consequence: "The assignment's own dates, attempts and time apply again.".into(),
-            yes: "end it".into(),
+            yes: "delete".into(),
         };
         Some((question, Change::SetOverride(clear_request(&self.hw, it))))
     }
@@ -118,11 +124,14 @@ impl ExtensionLoader {
 /// Builds the form for editing an extension. For a new extension, the form also asks for the student or section.
 pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> FormScreen {
     let zone = zone_of(&hw.course, model);
+    let members = model.cache.people.get(&hw.course).into_iter().flatten();
+    let students: Rc<[v1::PersonRef]> = members.filter(|it| has_page(it)).filter_map(|it| it.person.clone()).collect();
     let mut fields = Vec::new();
     if is_new(extension) {
         fields.extend([
             Field::choice("kind", "For", [("student", "a student"), ("section", "a section")]),
-            Field::text("name", "Name").required().hint("the student's username, or the section's name"),
+            student_field(&students).shown_if(|form| form.choice("kind") == "student"),
+            Field::text("section", "Section").required().shown_if(|form| form.choice("kind") == "section"),
         ]);
     }
     fields.extend(settings_fields(&extension.settings.unwrap_or_default(), &assignment_settings(hw, model), &zone));
@@ -134,8 +143,9 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     let closes = own.lock.map_or(defaults.lock_at_ms, |date| date.at_ms);
     let (rebuild_hw, before) = (hw.clone(), extension.clone());
     let (hw, extension) = (hw.clone(), extension.clone());
+    let rebuild_students = Rc::clone(&students);
     FormScreen::new(title, "this", Form::new(fields), move |form| {
-        let (user, section) = target(&extension, form);
+        let (user, section) = target(&extension, form, &students);
         let (settings, reason) = (Some(settings(form)?), form.text("reason"));
         if let Ok(seconds) = parse_length(&form.text("by")) {
             if settings != Some(extension.settings.unwrap_or_default()) {
@@ -159,7 +169,7 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     })
     .on_conflict(Read::Overrides(rebuild_hw.clone()), move |message, typed, model| {
         let Message::Overrides(Ok(all)) = message else { return None };
-        let (user, section) = target(&before, typed);
+        let (user, section) = target(&before, typed, &rebuild_students);
         let is_theirs = |other: &&v1::Override| {
             words::username(other.student.as_ref()).eq_ignore_ascii_case(&user) && other.section == section
         };
@@ -175,6 +185,24 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     .on_success(|_, cx| cx.toast(Tone::Good, "Extension saved."))
 }
 
+/// Builds the field that names a student, and shows who is meant. A name that nobody in `students` has is left to the
+/// server, since the list may be out of date.
+fn student_field(students: &Rc<[v1::PersonRef]>) -> Field {
+    let (checked, explained) = (Rc::clone(students), Rc::clone(students));
+    let listed = |people: &[&v1::PersonRef]| {
+        let first: Vec<_> = people.iter().take(MAX_LISTED_NAMES).map(|person| names::with_username(person)).collect();
+        first.join(", ") + if people.len() > MAX_LISTED_NAMES { " and others" } else { "" }
+    };
+    Field::text("name", "Name")
+        .required()
+        .hint("the start of a name, or a username")
+        .check(move |typed| match &names::matching(typed, &checked)[..] {
+            [] | [_] => Ok(()),
+            several => Err(format!("Which one? {}", listed(several))),
+        })
+        .explain(move |typed, _| Some(listed(&names::matching(typed, &explained))).filter(|names| !names.is_empty()))
+}
+
 /// Returns whether the extension has no student or section yet.
 fn is_new(extension: &v1::Override) -> bool {
     extension.student.is_none() && extension.section.is_empty()
@@ -182,10 +210,13 @@ fn is_new(extension: &v1::Override) -> bool {
 
 /// Returns who the extension is for, as `(username, section)`. One of the two strings is empty. For a new extension,
 /// the values are read from the form.
-fn target(extension: &v1::Override, form: &Form) -> (String, String) {
+fn target(extension: &v1::Override, form: &Form, students: &[v1::PersonRef]) -> (String, String) {
     match is_new(extension).then(|| form.choice("kind")) {
-        Some("section") => (String::new(), form.text("name")),
-        Some(_) => (form.text("name"), String::new()),
+        Some("section") => (String::new(), form.text("section")),
+        Some(_) => match names::matching(&form.text("name"), students)[..] {
+            [student] => (student.username.clone(), String::new()),
+            _ => (form.text("name"), String::new()),
+        },
         None => (words::username(extension.student.as_ref()), extension.section.clone()),
     }
 }
@@ -226,7 +257,6 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
     let never = |date: Option<v1::OverriddenDate>| date.is_some_and(|date| date.at_ms.is_none());
     let time = Some(settings.extra_seconds).filter(|seconds| *seconds > 0).map(format_span).unwrap_or_default();
     [
-        toggle("excused", "Excused", settings.excused),
         Field::text("by", "More time")
             .hint("such as a week or 2d; moves the due and closing dates")
             .check(|typed| parse_length(typed).map(|_| ()))
@@ -240,6 +270,7 @@ fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSet
                 Some(format!("{} becomes {}", ctx.time(due?), ctx.time_and_zone(after)))
             }),
         date(Field::date("due", "Or due on"), settings.due, defaults.due_at_ms),
+        toggle("excused", "Excused", settings.excused),
         toggle("no-due", "No due date at all", never(settings.due)),
         date(Field::date("lock", "Closes"), settings.lock, defaults.lock_at_ms),
         toggle("no-lock", "Never closes", never(settings.lock)),

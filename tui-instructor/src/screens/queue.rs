@@ -32,7 +32,7 @@ use crate::actions::{
 };
 use crate::builder::{self, BuilderScreen};
 use crate::effects::{Change, Effect, Made, Message, Read};
-use crate::model::{AssignmentRef, Model, WorkRef, names};
+use crate::model::{AssignmentRef, Cache, Model, WorkRef, names};
 use crate::program::{Cx, Instructor};
 
 /// The message shown when the course has no students.
@@ -333,7 +333,7 @@ impl Screen<Instructor> for QueueScreen {
                 Some("No student is selected.".into())
             }
             actions::SUBMIT_FOR_STUDENT if self.names_hidden() => {
-                Some("This is graded anonymously. Use the subcommand `submission add`.".into())
+                Some("This is graded anonymously. Use the subcommand `submission create`.".into())
             }
             actions::SUBMIT_FOR_STUDENT if !staff_submission::is_possible(&self.settings()) => {
                 Some("This assignment takes no text or files.".into())
@@ -477,6 +477,10 @@ impl Screen<Instructor> for QueueScreen {
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
         self.posting.confirmed(request, cx);
+    }
+
+    fn needs_while_hidden(&self, change: &Changed, _model: &Model) -> bool {
+        Cache::shared_data_changes(change)
     }
 
     fn changed(&mut self, change: &Changed, cx: &mut Cx<'_>) {

@@ -71,12 +71,12 @@ fn grading_screen_shows_newest_attempt() {
 #[test]
 fn grade_applies_to_counted_attempt_while_viewing_earlier_one() {
     let (mut program, mut fake) = open_grading();
-    program.keys("a");
+    program.keys("<");
     program.assert_shows("There are no other attempts.");
 
     fake.attempts = 3;
     let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter enter enter a");
+    keys(&mut program, &mut fake, "enter enter enter <");
     program.assert_shows("attempt 2 of 3");
     program.assert_shows("This attempt does not count.");
     keys(&mut program, &mut fake, "v");
@@ -85,10 +85,10 @@ fn grade_applies_to_counted_attempt_while_viewing_earlier_one() {
     program.assert_shows("You cannot comment on lines here.");
     keys(&mut program, &mut fake, "9 ctrl-s");
     assert_eq!(fake.grades.last().map(|(_, request)| request.attempt), Some(3));
-    keys(&mut program, &mut fake, "a a");
+    keys(&mut program, &mut fake, "< <");
     program.assert_shows("attempt 3 of 3");
     program.assert_hides("does not count");
-    keys(&mut program, &mut fake, "a n");
+    keys(&mut program, &mut fake, "< n");
     program.assert_shows("attempt 3 of 3");
 }
 
@@ -194,12 +194,12 @@ fn shows_changes_between_attempts() {
     keys(&mut program, &mut fake, "enter enter enter d");
     program.assert_shows("Attempt 2 to attempt 3: 1 file, 1 line added, 1 removed");
     program.assert_shows("-    return 0");
-    keys(&mut program, &mut fake, "a");
+    keys(&mut program, &mut fake, "<");
     program.assert_shows("Attempt 1 to attempt 3");
-    keys(&mut program, &mut fake, "a");
+    keys(&mut program, &mut fake, "<");
     program.assert_shows("Attempt 2 to attempt 3");
-    keys(&mut program, &mut fake, "esc a d");
+    keys(&mut program, &mut fake, "esc < d");
     program.assert_shows("Attempt 1 to attempt 2");
-    keys(&mut program, &mut fake, "esc a d");
+    keys(&mut program, &mut fake, "esc < d");
     program.assert_shows("This is the first attempt.");
 }

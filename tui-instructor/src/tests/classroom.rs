@@ -64,13 +64,23 @@ fn assignments_can_be_filtered_by_section() {
 #[test]
 fn can_mark_attendance_while_save_is_pending() {
     let (mut program, mut fake) = open(AttendanceScreen::new);
-    program.keys("y x");
+    program.keys("y n");
     program.settle(|effect| fake.answer(effect));
     let marks = fake.changes.iter().map(|change| {
         let Change::MarkAttendance(request) = change else { panic!("{change:?}") };
         (request.users[0].as_str(), request.presence())
     });
     assert_eq!(marks.collect::<Vec<_>>(), [("ada", Presence::Present), ("bob", Presence::Absent)]);
+}
+
+#[test]
+fn rest_present_spares_those_marked_absent() {
+    let (mut program, mut fake) = open(AttendanceScreen::new);
+    program.keys("n Y");
+    keys(&mut program, &mut fake, "y");
+    let Some(Change::Several(all)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let [Change::MarkAttendance(request)] = &all[..] else { panic!("{all:?}") };
+    assert_eq!((request.users.join(" "), request.presence()), ("bob cy".into(), Presence::Present));
 }
 
 #[test]
@@ -133,5 +143,12 @@ fn announcement_can_be_limited_to_one_section() {
     let (mut program, mut fake) = start_and_press("enter 5 a alt-p");
     program.assert_shows("Only the section Section A sees it.");
     keys(&mut program, &mut fake, "alt-p");
+    program.assert_shows("The whole course sees it.");
+}
+
+#[test]
+fn announces_from_running_quiz() {
+    let (mut program, mut fake) = open(LiveQuizScreen::new);
+    keys(&mut program, &mut fake, "a");
     program.assert_shows("The whole course sees it.");
 }

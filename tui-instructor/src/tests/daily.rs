@@ -174,6 +174,40 @@ fn dates_of_selected_assignments_can_be_moved_together() {
 }
 
 #[test]
+fn opening_date_moves_only_on_request() {
+    for (pressed, opens_at_ms) in [("> 7 ctrl-s", NOW - DAY), ("> 7 tab space ctrl-s", NOW + 6 * DAY)] {
+        let (mut program, mut fake) = start_and_press("");
+        program.keys("enter");
+        super::settle_altered(&mut program, &mut fake, |message| {
+            if let crate::effects::Message::Assignments(Ok(all)) = message {
+                all[0].settings.as_mut().unwrap().unlock_at_ms = Some(NOW - DAY);
+            }
+        });
+        keys(&mut program, &mut fake, pressed);
+        let [Change::UpdateAssignment(request)] = several(&fake) else { panic!("{:?}", fake.changes) };
+        assert_eq!(request.settings.as_ref().unwrap().unlock_at_ms, Some(opens_at_ms));
+    }
+}
+
+#[test]
+fn extension_finds_student_by_name() {
+    let (mut program, mut fake) = start_and_press("enter o a tab");
+    program.type_text("hakan");
+    program.assert_shows("Håkan Ångström (hakan)");
+    program.keys("ctrl-u");
+    super::fill(&mut program, &["pascal", "3 days"]);
+    program.keys("shift-tab shift-tab shift-tab shift-tab");
+    program.type_text("ill");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("Which one? Blaise Pascal (blaise), Blaise Pascal 2");
+    program.keys("end");
+    program.type_text(" 2");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Some(Change::PostponeDates(request)) = fake.changes.last() else { panic!("{}", program.screen()) };
+    assert_eq!((&*request.user, request.seconds), ("blaise1", 3 * 86_400));
+}
+
+#[test]
 fn bulk_publish_skips_already_published_assignments() {
     let (_, fake) = start_and_press("enter space j space p y");
     assert!(matches!(several(&fake), [Change::UpdateAssignment(it)] if it.assignment == "project"));

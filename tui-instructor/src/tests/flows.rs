@@ -371,7 +371,7 @@ fn exports_gradebook_to_csv_file() {
 
 #[test]
 fn exports_scores_as_workbook() {
-    let (mut program, _) = start_and_press("enter 6 l l X");
+    let (mut program, _) = start_and_press("enter 6 l l Q");
     program.keys("backspace backspace backspace");
     program.type_text("xlsx");
     program.keys("ctrl-s");
@@ -501,7 +501,7 @@ fn creates_edits_and_ends_extensions() {
     program.type_text("the lab was closed");
     program.keys("tab tab");
     program.type_text("Section A");
-    program.keys("tab tab tab");
+    program.keys("tab tab");
     program.type_text("2026-12-01 12:00");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -521,7 +521,7 @@ fn creates_edits_and_ends_extensions() {
     assert_eq!(request.settings.map(|settings| settings.extra_seconds), Some(1_800));
 
     keys(&mut program, &mut fake, "j x");
-    program.assert_shows("End the extension for all of Section B");
+    program.assert_shows("Delete the extension for all of Section B");
     keys(&mut program, &mut fake, "y");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((request.section.as_str(), request.settings), ("Section B", Some(v1::OverrideSettings::default())));

@@ -494,3 +494,15 @@ fn clicks_score_and_save() {
     );
     assert_eq!(fake.rubric.mark_requests[0].overall.as_ref().unwrap().feedback, "Good");
 }
+
+#[test]
+fn click_selects_line_for_comment() {
+    let (mut program, mut fake) = open_rubric_grading();
+    super::click_on(&mut program, " 3  ");
+    program.assert_shows("Press a to comment");
+    program.keys("a");
+    program.type_text("Why?");
+    keys(&mut program, &mut fake, "esc");
+    let request = fake.rubric.comment_requests.last().unwrap();
+    assert_eq!((request.line, &*request.text), (3, "Why?"));
+}

@@ -3,6 +3,7 @@
 
 mod attempts;
 mod builder;
+mod changes;
 mod checks;
 mod classroom;
 mod consent;

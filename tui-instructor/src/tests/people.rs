@@ -6,8 +6,9 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario};
 use super::{keys, signed_in, start_and_press};
-use crate::effects::{Change, Effect, ImportFiles, Read};
+use crate::effects::{Change, Effect, ImportFiles, Preview, Read};
 use crate::screens::home::HomeScreen;
+use crate::screens::import::PreviewScreen;
 
 #[test]
 fn imported_roster_matches_its_preview() {
@@ -163,4 +164,12 @@ fn accounts_screen_requires_admin() {
     });
     program.keys("A");
     program.assert_shows("Only administrators can open this.");
+}
+
+#[test]
+fn refused_row_shows_its_whole_reason() {
+    let message = format!("{}; then import the file again", "no account has this address ".repeat(3));
+    let row = v1::ImportRow { action: v1::ImportAction::Refused.into(), message, ..Default::default() };
+    let preview = Preview { rows: vec![row], counts: Vec::new(), change: Change::Several(Vec::new()) };
+    Harness::new(super::signed_in(), PreviewScreen::new(preview), NOW).assert_shows("import the file again");
 }

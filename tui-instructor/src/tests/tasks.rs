@@ -24,6 +24,7 @@ fn everyday_words_find_their_task() {
         ("publish", "Publish or hide"),
         ("export", "Export the gradebook"),
         ("tests", "Edit tests"),
+        ("postpone deadline", "Move a deadline"),
         ("release the marks", "Post grades"),
     ] {
         find(query).0.assert_shows(&format!("▸ {title}"));

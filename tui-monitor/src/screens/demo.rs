@@ -15,7 +15,7 @@ const KILL: Action = Action::new("kill", &["K"], "kill", "Kill the selected node
 const RESTART: Action = Action::new("restart", &["S"], "restart", "Start the selected node again.");
 const ISOLATE: Action = Action::new("isolate", &["I"], "isolate", "Cut the selected node off from the other nodes.");
 const HEAL: Action = Action::new("heal", &["H"], "heal", "Reconnect all isolated nodes.");
-const ADD: Action = Action::new("add", &["A"], "add", "Add a node to the cluster.");
+const ADD: Action = Action::new("add", &["a", "A"], "add", "Add a node to the cluster.");
 const CLASS: Action = Action::new(
     "class",
     &["W"],

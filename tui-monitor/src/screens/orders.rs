@@ -27,7 +27,7 @@ pub const RESTORE: Action =
     Action::new("restore", &["R"], "restore", "Restore the selected node after a drain.").in_bar();
 /// Removes the selected node from the cluster.
 pub const REMOVE: Action =
-    Action::new("remove", &["X"], "remove", "Remove the selected node. Its number is never reused.");
+    Action::new("remove", &["x", "X"], "remove", "Remove the selected node. Its number is never reused.");
 
 /// The actions that an operator can take on a node.
 pub const MEMBERSHIP: Group =

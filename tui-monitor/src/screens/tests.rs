@@ -8,7 +8,7 @@ use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::ScreenId;
-use lectern_tui_kit::testkit::{Harness, check_guides, check_picture, check_scopes};
+use lectern_tui_kit::testkit::{Harness, check_guides, check_picture, check_released_keys, check_scopes};
 use lectern_tui_kit::theme::ThemeName;
 use proptest::prelude::*;
 
@@ -535,4 +535,9 @@ proptest! {
             monitor.screen();
         }
     }
+}
+
+#[test]
+fn released_keys_toml_keeps_its_meaning() {
+    check_released_keys("lectern-monitor", SCOPES, concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released").as_ref());
 }

@@ -1,4 +1,4 @@
-//! The `check show` subcommand, and the test result that is printed after `submit`.
+//! The `test show` subcommand, and the test result that is printed after `submit`.
 
 use std::time::{Duration, Instant};
 
@@ -20,7 +20,7 @@ pub async fn run(command: CheckCommand, session: &Session) -> Result<()> {
             let found = check::get(&assignment, "", attempt, session).await?;
             check::show(&assignment, found.as_ref(), false, session)?;
             if !session.is_json() && found.as_ref().is_some_and(has_failed_test) {
-                output::note(&format!("To find the cause: check why {assignment}"));
+                output::note(&format!("To find the cause: test why {assignment}"));
             }
             Ok(())
         }
@@ -56,10 +56,10 @@ pub async fn wait_for_result(submission: &v1::Submission, session: &Session) {
 fn format_result(assignment_ref: &AssignmentRef, found: &v1::Check) -> String {
     let status = check::status_text(found);
     if check::is_pending(found) {
-        return format!("\nAutomatic tests: {status}. To see the result later: check show {assignment_ref}");
+        return format!("\nAutomatic tests: {status}. To see the result later: test show {assignment_ref}");
     }
     let advice =
-        if has_failed_test(found) { format!("To find the cause: check why {assignment_ref}") } else { String::new() };
+        if has_failed_test(found) { format!("To find the cause: test why {assignment_ref}") } else { String::new() };
     format!("\nAutomatic tests: {status}\n{}\n{advice}", check::describe(found, false)).trim_end().to_owned()
 }
 
@@ -76,6 +76,6 @@ mod tests {
         let assignment_ref = AssignmentRef::new("cs101", "hw1");
         let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 2, ..Default::default() };
         let message = format_result(&assignment_ref, &waiting);
-        assert!(message.contains("2 before it") && message.ends_with("check show cs101/hw1"), "{message}");
+        assert!(message.contains("2 before it") && message.ends_with("test show cs101/hw1"), "{message}");
     }
 }

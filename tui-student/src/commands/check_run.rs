@@ -1,4 +1,4 @@
-//! The `check run` subcommand. It runs the public tests on this machine, or on the server if they can't run here.
+//! The `test run` subcommand. It runs the public tests on this machine, or on the server if they can't run here.
 
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
@@ -115,12 +115,12 @@ async fn show(found: &v1::Check, quota: Value, closing: &str, tested: &Tested<'_
     let report = found.report.as_ref().ok_or_else(not_run)?;
     last_run::save(tested.assignment, found, &tested.sources, session).await;
     if let Some(test) = report.tests.iter().find(|test| !test.passed) {
-        // An ssh gate keeps nothing for a later `check why`.
+        // An ssh gate keeps nothing for a later `test why`.
         if guest::is_on() {
             let diagnosis = diagnose(&failed_test::visible_output(test, report), &tested.sources);
             note(&text::clean_body(&format!("\nWhy \"{}\" failed:\n\n{diagnosis}", test.name)), session);
         } else {
-            note(&format!("To find the cause: check why {}", tested.assignment), session);
+            note(&format!("To find the cause: test why {}", tested.assignment), session);
         }
     }
     if tested.args.exit_code && check::is_failing(&check::summarise(report)) {
@@ -144,9 +144,9 @@ fn note(message: &str, session: &Session) {
 async fn read_work(args: &RunArgs, session: &Session) -> Result<(AssignmentRef, Vec<LocalFile>, Piped)> {
     let named = args.assignment.clone().ok_or_else(|| Error::usage("name the assignment, such as cs101/hw3"))?;
     if std::io::stdin().is_terminal() {
-        return Err(Error::usage(format!("send your work as input: check run {named} --name FILE < FILE")));
+        return Err(Error::usage(format!("send your work as input: test run {named} --name FILE < FILE")));
     }
-    let input = Piped::read("check run", &named)?;
+    let input = Piped::read("test run", &named)?;
     let found = assignment::get(&named, session).await?;
     let settings = found.settings.clone().unwrap_or_default();
     let content = match input.content(args.name.as_deref(), &found.slug, &settings)? {

@@ -158,7 +158,7 @@ fn describe(row: &v1::MyGrade, explanation: Option<&v1::ScoreExplanation>, assig
     }
     if !grade.feedback_files.is_empty() {
         let names: Vec<String> = grade.feedback_files.iter().map(|file| text::clean(&file.name)).collect();
-        lines.push(format!("Feedback files: {}. To save them: grade fetch {assignment}", names.join(", ")));
+        lines.push(format!("Feedback files: {}. To save them: grade download {assignment}", names.join(", ")));
     }
     lines.join("\n")
 }

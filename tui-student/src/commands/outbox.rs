@@ -211,7 +211,7 @@ fn sent_message(item: &Queued, outcome: &SubmitOutcome) -> String {
         (Some(submission), _) => {
             let (attempt, at) = (submission.attempt, text::time(submission.submitted_at_ms));
             let submitted = format!(
-                "Submitted {label} from the queue: attempt {attempt}, at {at}. To get its receipt: receipt save \
+                "Submitted {label} from the queue: attempt {attempt}, at {at}. To get its receipt: receipt download \
                  {label} --attempt {attempt}"
             );
             match outcome.counted.filter(|counted| counted.attempt != attempt) {

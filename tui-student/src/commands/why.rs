@@ -1,4 +1,4 @@
-//! The `check why` subcommand, which explains a failed test.
+//! The `test why` subcommand, which explains a failed test.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, Session, check, output, text, tutor};
@@ -18,7 +18,7 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     let assignment = &args.assignment;
     let (found, files_of_run) = find_result(&args, session).await?;
     let subject =
-        if files_of_run.is_some() { "your last `check run`".into() } else { format!("attempt {}", found.attempt) };
+        if files_of_run.is_some() { "your last `test run`".into() } else { format!("attempt {}", found.attempt) };
     let Some(report) = &found.report else {
         return Err(Error::usage(format!("attempt {} has no result: {}", found.attempt, check::status_text(&found))));
     };
@@ -55,7 +55,7 @@ pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
     Ok(())
 }
 
-/// Returns the named attempt's result, or else the newer of the latest attempt and the last `check run`. A run comes
+/// Returns the named attempt's result, or else the newer of the latest attempt and the last `test run`. A run comes
 /// with its files, and has the attempt number 0.
 async fn find_result(args: &WhyArgs, session: &Session) -> Result<(v1::Check, Option<Vec<SourceFile>>)> {
     let assignment = &args.assignment;
@@ -72,7 +72,7 @@ async fn find_result(args: &WhyArgs, session: &Session) -> Result<(v1::Check, Op
             Err(Error::usage(format!("you have no tested attempt {} at {assignment}", args.attempt)))
         }
         (None, None) => Err(Error::usage(format!(
-            "you have no test result for {assignment}. If it has automatic tests, use `check run` or submit first"
+            "you have no test result for {assignment}. If it has automatic tests, use `test run` or submit first"
         ))),
     }
 }

@@ -243,7 +243,7 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
 
 /// Formats the course total, such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
 ///
-/// The final grade counts future work as 0 too, so it is left out until the course has ended or the student asks what if.
+/// The final grade counts future work as 0 too, so it is left out until the course has ended.
 fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
     if lectern_grading::contract::is_set_by_hand(total) {
@@ -254,7 +254,7 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
         return vec![Line::styled("Your course grade cannot be calculated. Press E to see why.", theme.warn)];
     }
     let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
-    let final_line = total.r#final.filter(|_| has_ended || is_what_if).map(|_| Line::styled(final_text, theme.dim));
+    let final_line = total.r#final.filter(|_| has_ended).map(|_| Line::styled(final_text, theme.dim));
     if total.current.is_none() {
         // The current grade can also be missing because its formula depends on work that has no score yet.
         let none = if total.is_score { "No current grade yet. Press E to see why." } else { "No grades yet." };

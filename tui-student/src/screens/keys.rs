@@ -64,7 +64,7 @@ impl Listing<Student> for Keys {
             })
             .drop_order(1),
         ];
-        let empty = "No keys yet. Press + to add one.";
+        let empty = "No keys yet. Press a to add one.";
         List::new(Table::new(columns, |key: &v1::SshKey| key.fingerprint.clone(), empty), "your keys")
     }
 

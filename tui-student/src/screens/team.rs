@@ -86,7 +86,7 @@ impl Listing<Student> for TeamSignUp {
             Column::new("team", Width::Fixed(18), |team: &v1::Team, _: &RenderContext| Line::raw(team.name.clone())),
             Column::new("members", Width::Fill(1), |team: &v1::Team, _: &RenderContext| Line::raw(members(team))),
         ];
-        let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), "No teams yet. Press + to start one.");
+        let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), "No teams yet. Press a to create one.");
         List::with_rows(table, "the teams", |all: &Teams| all.teams.clone())
     }
 
@@ -156,7 +156,7 @@ impl Listing<Student> for TeamSignUp {
         let status = match set.mine {
             Some(team) => format!("You are in {}: {}.", team.name, members(&team)),
             None if set.self_sign_up => {
-                "You aren't in a team. Press enter to join the selected one, or + to start one.".into()
+                "You aren't in a team. Press enter to join the selected one, or a to create one.".into()
             }
             None => "You aren't in a team. What you submit is yours alone.".into(),
         };

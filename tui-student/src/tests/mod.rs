@@ -27,7 +27,7 @@ use std::path::Path;
 
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::{Harness, check_guides, check_scopes};
+use lectern_tui_kit::testkit::{Harness, check_guides, check_released_keys, check_scopes};
 
 use crate::actions::SCOPES;
 use crate::cli::Cli;
@@ -76,4 +76,9 @@ fn letter_keys_are_consistent_across_screens() {
 #[test]
 fn key_guide_and_man_page_are_current() {
     check_guides::<Cli>(docs(), SCOPES);
+}
+
+#[test]
+fn released_keys_toml_keeps_its_meaning() {
+    check_released_keys("lectern-student", SCOPES, concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released").as_ref());
 }

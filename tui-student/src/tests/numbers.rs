@@ -43,6 +43,10 @@ fn final_grade_appears_when_term_ends() {
     let mut harness = Harness::new(model, Course::on_tab("cs101", 4), NOW_MS);
     settle(&mut harness);
     harness.assert_hides("Final grade");
+    harness.keys("= 1 enter");
+    settle(&mut harness);
+    harness.assert_shows("Current grade would be");
+    harness.assert_hides("Final grade");
     harness.advance_time(1);
     harness.assert_shows("Final grade");
 }

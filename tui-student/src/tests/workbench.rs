@@ -116,7 +116,7 @@ fn workbench_screen_matches_snapshot() {
 fn code_is_sent_to_tutor_only_after_confirmation() {
     let is_question = |effect: &Effect| matches!(effect, Effect::AskAboutTest { .. });
     let mut harness = start(dark());
-    harness.keys("j a");
+    harness.keys("j w");
     harness.settle(answer);
     harness.assert_shows("sort.py:6");
     harness.assert_shows("The index is past the end.");
@@ -261,7 +261,7 @@ fn explanation_waits_for_running_tests() {
     for (passed, expected) in [(true, "That test passes now."), (false, "The index is past the end.")] {
         let mut harness = start(dark());
         save_file(&mut harness, 1);
-        harness.keys("j a");
+        harness.keys("j w");
         assert!(!harness.effects().any(|effect| matches!(effect, Effect::Read(Read::TestedFiles(..)))));
         let mut check = local_check();
         check.report.as_mut().unwrap().tests[3].passed = passed;

@@ -42,7 +42,7 @@ pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Resul
     let (attempt, id) = (newer.attempt, &item.id);
     let message = format!(
         "attempt {attempt} was submitted from elsewhere after you queued this, and this would replace it; \
-         `outbox send {id}` submits it anyway, `outbox discard {id}` deletes it"
+         `outbox send {id}` submits it anyway, `outbox delete {id}` deletes it"
     );
     Err(ClientError::refused(Code::FailedPrecondition, NEWER_WORK, message))
 }

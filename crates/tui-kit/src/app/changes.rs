@@ -1,7 +1,7 @@
 //! Decides when screens learn of changes on the server.
 //!
-//! Each change makes screens read again, and one post reaches a whole class. So with [`Program::DEFERS_CHANGES`], a
-//! hidden screen gets its changes when it is shown again, and changes for many people wait for a random time.
+//! Each change makes screens read again, and one post reaches a whole class. So a hidden screen gets its changes
+//! when it is shown again. With [`Program::GATHERS_CHANGES`], changes for many people also wait for a random time.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::Range;
@@ -73,7 +73,7 @@ impl<P: Program> App<P> {
     /// Handles an event from the server. The model learns of it at once.
     pub(super) fn server_changed(&mut self, change: Change) {
         self.with_model(|cx| P::changed(&change, cx));
-        if P::DEFERS_CHANGES && concerns(&change, None, &COURSE_WIDE) {
+        if P::GATHERS_CHANGES && concerns(&change, None, &COURSE_WIDE) {
             self.gathering.push(change, self.local_ms);
         } else {
             self.tell_screens(&change);
@@ -91,7 +91,7 @@ impl<P: Program> App<P> {
         let shown = [self.top(), self.shown_dock().map(|layer| layer.id)];
         let Self { layers, dock, model, out, .. } = self;
         for layer in layers.iter_mut().chain(dock) {
-            if !P::DEFERS_CHANGES || shown.contains(&Some(layer.id)) || layer.screen.needs_while_hidden(change, model) {
+            if shown.contains(&Some(layer.id)) || layer.screen.needs_while_hidden(change, model) {
                 layer.screen.changed(change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
             } else {
                 layer.missed.push(change.clone());

@@ -22,9 +22,9 @@ pub const NOTIFICATIONS: Action =
     Action::new("news", &["!"], "notifications", "Show recent grades, answers, announcements and changed dates.")
         .in_bar();
 /// Mark the selected notification as read.
-pub const READ: Action = Action::new("read", &["x"], "read", "Mark the selected notification as read.").in_bar();
+pub const READ: Action = Action::new("read", &["m"], "read", "Mark the selected notification as read.").in_bar();
 /// Mark all notifications as read.
-pub const ALL_READ: Action = Action::new("all-read", &["X"], "all read", "Mark everything as read.").in_bar();
+pub const ALL_READ: Action = Action::new("all-read", &["M"], "all read", "Mark everything as read.").in_bar();
 /// Toggle between unread and all notifications.
 pub const UNREAD_ONLY: Action =
     Action::new("unread-only", &["."], "unread only", "Show only unread notifications, or all of the last four weeks.")

@@ -8,7 +8,7 @@ use lectern_client::{Link, StatusSample};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-use super::{Scheme, picture, svg};
+use super::{Scheme, key_rules, picture, svg};
 use crate::action::{Action, Scope};
 use crate::app::{App, Input};
 use crate::chord::Chord;
@@ -217,12 +217,15 @@ impl<P: Program> Harness<P> {
     }
 }
 
-/// Asserts that no two actions of a screen share a name or a key, and that each action's help ends with a full stop.
+/// Asserts that no two actions of a screen share a name or a key, that each action's help ends with a full stop, and
+/// that add, edit, delete, search and back have their usual keys.
 #[track_caller]
 pub fn check_scopes(scopes: &'static [Scope]) {
     if let Err(error) = Keymap::new(scopes, "") {
         panic!("{error}");
     }
+    let violations: Vec<_> = scopes.iter().flat_map(key_rules::violations).collect();
+    assert!(violations.is_empty(), "{}", violations.join("\n"));
     for scope in scopes {
         let mut names = BTreeMap::new();
         for group in scope.all_groups() {

@@ -5,6 +5,7 @@ mod cluster;
 mod guides;
 mod harness;
 mod help;
+mod key_rules;
 mod picture;
 mod svg;
 
@@ -12,5 +13,6 @@ pub use cluster::cluster_status;
 pub use guides::{check_guides, check_picture};
 pub use harness::{Harness, check_scopes};
 pub use help::{check_help, check_released_commands, resolve};
+pub use key_rules::check_released_keys;
 pub use picture::{buffer_text, draw, picture, render};
 pub use svg::{DARK, LIGHT, Scheme, svg};

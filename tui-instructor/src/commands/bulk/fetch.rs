@@ -1,4 +1,4 @@
-//! Runs `submission fetch` for a whole assignment, which saves each student's work in its own folder.
+//! Runs `submission download` for a whole assignment, which saves each student's work in its own folder.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! Offline grading in a folder. `submission fetch` saves everyone's work to the folder, and `feedback upload` reads
+//! Offline grading in a folder. `submission download` saves everyone's work to the folder, and `feedback upload` reads
 //! scores, comments and feedback files from it.
 //!
 //! ```text
@@ -89,7 +89,7 @@ fn open(root: &Path, layout: &Layout, assignment: &AssignmentRef) -> Result<Mirr
     MirrorDir::open_part(root, &layout.part_name(), &format!("submissions of {assignment}"))
 }
 
-/// Opens the grading folder if `submission fetch` has written to it before. Otherwise returns `None`.
+/// Opens the grading folder if `submission download` has written to it before. Otherwise returns `None`.
 fn open_existing(root: &Path, layout: &Layout, assignment: &AssignmentRef) -> Result<Option<MirrorDir>> {
     let exists = MirrorDir::exists(root, &layout.part_name());
     exists.then(|| open(root, layout, assignment)).transpose()

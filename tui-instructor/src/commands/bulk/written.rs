@@ -1,5 +1,5 @@
 //! Finds the grader's edits in a grading folder, by comparing the folder's contents with the values that
-//! `submission fetch` wrote.
+//! `submission download` wrote.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

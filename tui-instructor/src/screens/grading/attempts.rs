@@ -44,7 +44,7 @@ impl GradingScreen {
     pub(super) fn changes_disabled_reason(&self, model: &Model) -> Option<String> {
         let is_first = self.viewed_attempt_number(model) < 2;
         self.attempts_disabled_reason(model)
-            .or_else(|| is_first.then(|| "This is the first attempt. Press a for another one.".into()))
+            .or_else(|| is_first.then(|| "This is the first attempt. Press < for another one.".into()))
     }
 
     /// Opens the changes that led to the attempt being viewed.

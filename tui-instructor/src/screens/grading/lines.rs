@@ -1,4 +1,4 @@
-//! Lets the grader comment on individual lines. The grader selects a line with the scroll keys and presses `m` to write
+//! Lets the grader comment on individual lines. The grader selects a line with the scroll keys and presses `a` to write
 //! a comment.
 
 use lectern_extract::{CellLine, Notebook};

@@ -345,7 +345,7 @@ impl Screen<Instructor> for GradingScreen {
             SELECT_LINE if !self.can_comment_on_lines(model) => Some("You cannot comment on lines here.".into()),
             COMMENT if self.selected_line.is_some() => None,
             COMMENT if self.rubric(model).is_none() => {
-                Some("Select a line with i first, or press f for feedback.".into())
+                Some("Click a line or press i first, or press f for feedback.".into())
             }
             NEXT_CRITERION | PREVIOUS_CRITERION | GRADE_BY_CRITERION if self.rubric(model).is_none() => {
                 Some("This assignment has no rubric. Press R in the list of submissions to add one.".into())
@@ -564,6 +564,11 @@ impl Screen<Instructor> for GradingScreen {
             }
             _ => {}
         }
+    }
+
+    fn needs_while_hidden(&self, _change: &Change, _model: &Model) -> bool {
+        // The list of students above this screen shows the grades that this screen loads.
+        true
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_>) {

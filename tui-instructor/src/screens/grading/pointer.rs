@@ -14,6 +14,8 @@ use crate::program::{self, Cx};
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Target {
     Work,
+    /// A line of the shown file or text, counted from 1.
+    Line(usize),
     File(usize),
     Score,
     /// A criterion. The adjustment comes after the last one.
@@ -55,9 +57,10 @@ impl GradingScreen {
             self.marking.end_number();
             self.selected_line = None;
         }
-        self.reads_work = matches!(target, Target::Work | Target::File(_));
+        self.reads_work = matches!(target, Target::Work | Target::Line(_) | Target::File(_));
         match target {
             Target::Work | Target::Score => {}
+            Target::Line(line) => self.selected_line = self.can_comment_on_lines(cx.model).then_some(line),
             Target::File(part) => {
                 self.reset_view();
                 self.part = part;

@@ -156,7 +156,7 @@ impl GradingScreen {
             Some(FileText::Failed(failure)) => placeholders::draw_failure(failure, "the file", area, canvas),
             None if at < MAX_SHOWN_FILES => canvas.line(
                 area,
-                Line::styled(format!("Fetching {} {}", text::clean(&file.name), canvas.ctx.glyphs.ellipsis), theme.dim),
+                Line::styled(format!("Loading {} {}", text::clean(&file.name), canvas.ctx.glyphs.ellipsis), theme.dim),
             ),
             None => {
                 let reason = format!("only the first {MAX_SHOWN_FILES} files are loaded");
@@ -218,6 +218,9 @@ impl GradingScreen {
             Line::from(spans)
         };
         self.scroll.view(rows.len(), line, area, canvas);
+        for (cells, row) in area.rows().zip(rows.iter().skip(self.scroll.first())) {
+            self.clickable(cells, Target::Line(row.line()));
+        }
     }
 
     /// Returns a warning if the attempt that counts has changed since the user started typing. The input still applies
@@ -356,8 +359,14 @@ impl GradingScreen {
             return self.feedback.view(inner, canvas, true);
         }
         let feedback = text::clean_body(&model.grading.feedback(work_ref));
+        if self.selected_line.is_some() {
+            let hint = "Press a to comment on the selected line.";
+            return canvas.lines(inner, text::wrapped(hint, inner.width, canvas.ctx.theme.accent));
+        }
         if feedback.trim().is_empty() {
-            return canvas.line(inner, Line::styled("Press f to write feedback.", canvas.ctx.theme.dim));
+            let or_line = if self.can_comment_on_lines(model) { ", or i to comment on a line" } else { "" };
+            let hint = format!("Press f to write feedback{or_line}.");
+            return canvas.lines(inner, text::wrapped(&hint, inner.width, canvas.ctx.theme.dim));
         }
         canvas.lines(inner, text::wrap(&feedback, inner.width.into()).into_iter().map(Line::from));
     }

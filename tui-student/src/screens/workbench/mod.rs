@@ -395,7 +395,7 @@ impl Screen<Student> for Workbench {
             }
             RUN_ON_SERVER if self.server.pending.is_some() => "The tests are running on the server.",
             EDIT_FILE | SUBMIT_FOLDER | RUN_ON_SERVER if self.files.rows().is_empty() => {
-                "Your folder has no files yet. Press n to create one."
+                "Your folder has no files yet. Press a to create one."
             }
             SWITCH_RESULTS if self.submitted.value().is_none() => "No attempt has been tested yet.",
             SWITCH_RESULTS if !self.can_test_folder() => "The tests did not run on this machine.",

@@ -29,9 +29,9 @@ use crate::widgets::table::{Column, Table, Width};
 
 /// Write a new announcement.
 pub const ANNOUNCE: Action =
-    Action::new("announce", &["a"], "announce", "Write an announcement to the course.").in_bar();
+    Action::new("announce", &["a"], "announce", "Create an announcement for the course.").in_bar();
 /// Edit the announcement.
-pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Change this announcement.").in_bar();
+pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit this announcement.").in_bar();
 /// Delete the announcement.
 pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete this announcement.").in_bar();
 

@@ -41,7 +41,7 @@ pub const EDIT: Action =
 /// Resolves or reopens the thread.
 pub const RESOLVE: Action = Action::new(
     "resolve",
-    &["x"],
+    &["R"],
     "resolve",
     "Close the thread as resolved, or reopen it. A regrade request is withdrawn.",
 )
@@ -445,7 +445,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             MODERATE if self.role == Role::Student => Some("Only the staff can hide messages.".into()),
             RESOLVE | MODERATE if self.conversation.value().is_none() => Some("The thread is not loaded yet.".into()),
             RESOLVE if self.is_regrade() && self.role == Role::Staff => {
-                Some("Grant or deny it in the list of regrade requests.".into())
+                Some("Grant or decline it in the list of regrade requests.".into())
             }
             HAND_OVER if !self.is_tutor_thread() => Some("This question is not with the tutor.".into()),
             WITH_EXAMPLE | LONGER | BRIEFER if !self.can_restyle() => {

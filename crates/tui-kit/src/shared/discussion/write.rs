@@ -41,7 +41,7 @@ pub const AUDIENCE: Action = Action::new(
 .in_text();
 /// Toggles whether other students see the asker's name.
 pub const ANONYMOUS: Action =
-    Action::new("anonymous", &["alt-a", "f7", "a"], "anonymous", "Hide your name from other students, or show it.")
+    Action::new("anonymous", &["alt-a", "f7", "n"], "anonymous", "Hide your name from other students, or show it.")
         .in_bar()
         .in_text();
 

@@ -23,9 +23,13 @@ use crate::{placeholders, text};
 pub const SAVE: Action =
     Action::new("save", &["w"], "save", "Save the file on this machine, checked against its digest.").in_bar();
 /// Open the file in an external viewer.
-pub const VIEW: Action =
-    Action::new("view", &["o"], "open externally", "Fetch the file, and open it in your own viewer (LECTERN_OPENER).")
-        .in_bar();
+pub const VIEW: Action = Action::new(
+    "view",
+    &["o"],
+    "open externally",
+    "Download the file, and open it in your own viewer (LECTERN_OPENER).",
+)
+.in_bar();
 
 /// The actions for saving and opening files.
 pub const FILES: Group = Group { name: "files", title: "Files", actions: &[SAVE, VIEW] };

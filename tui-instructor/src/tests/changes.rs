@@ -1,0 +1,48 @@
+//! Tests which screens read again after a change on the server.
+
+use lectern_proto::v1::EventKind;
+use lectern_tui_kit::testkit::Harness;
+
+use super::fake::event;
+use super::start_and_press;
+use crate::effects::{Effect, Read};
+use crate::program::Instructor;
+
+fn reads(program: &Harness<Instructor>) -> Vec<&Read> {
+    program.effects().filter_map(|effect| if let Effect::Read(read) = effect { Some(read) } else { None }).collect()
+}
+
+#[test]
+fn home_names_product_and_quit_key() {
+    let (program, _) = start_and_press("");
+    program.assert_shows("Lectern / home");
+    program.assert_shows("q quit");
+}
+
+/// Before a deadline, submissions arrive many times a second.
+#[test]
+fn only_shown_screen_reloads_after_submission() {
+    let (mut program, _) = start_and_press("enter enter");
+    program.change(event(EventKind::Submission));
+    let asked = reads(&program);
+    assert!(asked.iter().any(|read| matches!(read, Read::Submissions(_))), "{asked:?}");
+    assert!(!asked.iter().any(|read| matches!(read, Read::Home | Read::Agenda(_) | Read::Assignments(_))), "{asked:?}");
+}
+
+#[test]
+fn hidden_tab_catches_up_when_course_is_shown() {
+    let (mut program, _) = start_and_press("enter 4 1 enter");
+    let reads_threads = |program: &Harness<Instructor>| program.effects().any(|it| matches!(it, Effect::Shared(_)));
+    program.change(event(EventKind::Thread));
+    assert!(!reads_threads(&program));
+    program.keys("esc");
+    assert!(reads_threads(&program));
+}
+
+/// The finder and the grading screen use the assignments that the home loads.
+#[test]
+fn hidden_home_reloads_assignments() {
+    let (mut program, _) = start_and_press("enter enter enter");
+    program.change(event(EventKind::Assignment));
+    assert!(reads(&program).iter().any(|read| matches!(read, Read::Agenda(_))));
+}
