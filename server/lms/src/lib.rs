@@ -57,8 +57,6 @@ mod fixture_files;
 mod fixture_late;
 #[cfg(test)]
 mod fixture_outline;
-#[cfg(test)]
-mod fixture_probe;
 pub mod handlers;
 pub mod jobs;
 #[cfg(test)]

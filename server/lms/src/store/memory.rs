@@ -12,7 +12,7 @@ use crate::store::{Order, Rows, Store, StoreError};
 pub struct MemoryStore {
     rows: BTreeMap<(Table, Vec<u8>), Vec<u8>>,
     #[cfg(test)]
-    pub(crate) probe: crate::fixture_probe::Probe,
+    pub(crate) probe: super::test_probe::Probe,
 }
 
 impl MemoryStore {

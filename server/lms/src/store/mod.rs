@@ -15,6 +15,8 @@ pub(crate) mod paging;
 pub(crate) mod refusal;
 pub mod shapes;
 pub(crate) mod tables;
+#[cfg(test)]
+mod test_probe;
 pub mod validate;
 pub mod words;
 
