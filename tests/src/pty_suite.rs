@@ -220,9 +220,9 @@ pub fn help(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.resize(120, 50);
     terminal.keys("?");
-    terminal.wait_for("Search pages and commands");
+    terminal.wait_for("Find a task or a page");
     terminal.keys("esc");
-    terminal.wait_gone("Search pages and commands");
+    terminal.wait_gone("Find a task or a page");
     terminal.wait_for(subject.ready);
 }
 

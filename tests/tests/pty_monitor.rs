@@ -160,7 +160,7 @@ fn paste_triggers_no_shortcuts() {
     let mut terminal = subject.start();
     terminal.paste("q q q");
     terminal.keys("?");
-    terminal.wait_for("Search pages and commands");
+    terminal.wait_for("Find a task or a page");
     terminal.keys("esc /");
     terminal.paste("leader q");
     terminal.wait_for("/leader q");

@@ -24,7 +24,9 @@ fn assert_no_secrets(secrets: &[(String, String)], source: &str, text: &str) {
     assert!(!text.trim().is_empty(), "{source} says nothing");
     for (description, secret) in secrets {
         assert!(secret.len() >= 8, "{description} is too short to be looked for");
-        let line = text.lines().find(|line| line.contains(secret.as_str()));
+        // Trace logs are large, and `str::contains` is slow in an unoptimised build.
+        let line = memchr::memmem::find(text.as_bytes(), secret.as_bytes())
+            .and_then(|at| text[text[..at].rfind('\n').map_or(0, |end| end + 1)..].lines().next());
         assert!(line.is_none(), "{description} is in {source}: {}", line.unwrap_or_default());
     }
 }
