@@ -11,7 +11,7 @@ use pulldown_cmark::{Options, Parser};
 pub use comments::without_comments;
 pub use paths::{MaterialIndex, is_index, linked_path, local_path, path_key};
 pub use pictures::{Pictures, html_addresses, is_picture, markdown_cells, picture_key};
-pub use title::title;
+pub use title::{opening_headings, title};
 
 /// The size of the largest file that is searched for comments and pictures. Lectern's reader shows no larger text.
 pub const MAX_DOCUMENT_BYTES: u64 = 8 << 20;

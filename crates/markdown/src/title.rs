@@ -6,28 +6,41 @@ use crate::{Format, markdown_cells, without_comments};
 
 /// Returns the first heading of a page or notebook, as plain text on one line.
 pub fn title(text: &str, format: Format) -> Option<String> {
+    opening_headings(text, format).into_iter().next()
+}
+
+/// Returns the first heading of a page or notebook, and the headings that follow it without any text between.
+pub fn opening_headings(text: &str, format: Format) -> Vec<String> {
     match format {
-        Format::Page | Format::Literate => heading(text.trim_start_matches('\u{feff}')),
-        Format::Notebook => markdown_cells(text).iter().find_map(|cell| heading(cell)),
-        Format::Html => None,
+        Format::Page | Format::Literate => headings(text.trim_start_matches('\u{feff}')),
+        Format::Notebook => {
+            let cells = markdown_cells(text);
+            let Some(first) = cells.iter().position(|cell| !headings(cell).is_empty()) else { return Vec::new() };
+            headings(&cells[first..cells.len().min(first + 2)].join("\n\n"))
+        }
+        Format::Html => Vec::new(),
     }
 }
 
-fn heading(markdown: &str) -> Option<String> {
+fn headings(markdown: &str) -> Vec<String> {
     let markdown = without_comments(markdown);
-    let mut title = String::new();
+    let mut headings = Vec::new();
+    let mut open: Option<String> = None;
     let mut in_picture = false;
     for event in crate::parser(&markdown).skip_while(|event| !matches!(event, Event::Start(Tag::Heading { .. }))) {
-        match event {
-            Event::Start(Tag::Image { .. }) => in_picture = true,
-            Event::End(TagEnd::Image) => in_picture = false,
-            Event::Text(text) | Event::Code(text) if !in_picture => title.push_str(&text),
-            Event::SoftBreak => title.push(' '),
-            Event::End(TagEnd::Heading(_)) => break,
+        match (event, &mut open) {
+            (Event::Start(Tag::Heading { .. }), _) => open = Some(String::new()),
+            (_, None) => break,
+            (Event::Start(Tag::Image { .. }), _) => in_picture = true,
+            (Event::End(TagEnd::Image), _) => in_picture = false,
+            (Event::Text(text) | Event::Code(text), Some(heading)) if !in_picture => heading.push_str(&text),
+            (Event::SoftBreak, Some(heading)) => heading.push(' '),
+            (Event::End(TagEnd::Heading(_)), _) => headings.extend(open.take()),
             _ => {}
         }
     }
-    Some(title.split_whitespace().collect::<Vec<_>>().join(" ")).filter(|title| !title.is_empty())
+    let on_one_line = |heading: &String| heading.split_whitespace().collect::<Vec<_>>().join(" ");
+    headings.iter().map(on_one_line).filter(|heading| !heading.is_empty()).collect()
 }
 
 #[cfg(test)]

@@ -37,6 +37,21 @@ impl Folder {
         }
         self.rename(Kind::Material, &keys);
         self.rename(Kind::Module, &self.module_keys(live, base));
+        self.keep_longer_titles(live);
+    }
+
+    /// Keeps a title that told a material from its namesakes, so that changing one of them doesn't change the others.
+    pub(super) fn keep_longer_titles(&mut self, live: &Course) {
+        let titles: BTreeMap<&String, &String> = live.materials.iter().map(|it| (&it.slug, &it.title)).collect();
+        for material in &mut self.course.materials {
+            if let Some(title) = titles.get(&material.slug)
+                && let Some(placed) = self.layout.materials.get_mut(&material.slug)
+                && placed.titles.as_ref().is_some_and(|it| it.has_longer_form(title))
+            {
+                placed.default_title.clone_from(title);
+                material.title.clone_from(title);
+            }
+        }
     }
 
     fn material_keys(&self, live: &Course, base: &Base) -> Keys {

@@ -38,8 +38,10 @@ pub(super) fn find(path: &str, first_line: usize, text: &str) -> Vec<Link> {
     links
 }
 
-/// Returns a warning for each link that Lectern's reader can't follow. A missing file is named once.
-pub(super) fn warnings(links: &[Link], course: &Course) -> Vec<String> {
+/// Returns a warning for each link that Lectern's reader can't follow. All materials together name a missing file
+/// once, and so does each other text. `left_out` has the path keys of the files that may be missing on
+/// purpose. The materials' links to them share one warning, which comes first, so that it buries no other.
+pub(super) fn warnings(links: &[Link], course: &Course, left_out: &BTreeSet<String>) -> Vec<String> {
     let index = MaterialIndex::new(course.materials.iter().map(|it| (&*it.slug, &*it.file.name)));
     let starter_files = course.assignments.iter().flat_map(|it| &it.attachments);
     let starter_names: BTreeSet<&str> = starter_files.map(|file| file_name(&file.name)).collect();
@@ -50,8 +52,15 @@ pub(super) fn warnings(links: &[Link], course: &Course) -> Vec<String> {
             || (link.page.is_empty() && starter_names.contains(name))
             || course.assignments.iter().any(|it| it.slug == name)
             || index.find(&link.page, &link.target).is_some();
-        !is_found && named.insert(linked_path(&link.page, &link.target))
+        let text = link.place.rsplit_once(':').filter(|_| link.page.is_empty()).map(|(file, _)| file.to_owned());
+        !is_found && named.insert((text, linked_path(&link.page, &link.target)))
     };
+    let is_left_out = |link: &&Link| !link.page.is_empty() && left_out.contains(&linked_path(&link.page, &link.target));
+    let (intended, others): (Vec<&Link>, Vec<&Link>) = links.iter().filter(is_broken).partition(is_left_out);
     let describe = |link: &Link| format!("{}: the link to {} leads to no material", link.place, link.target);
-    links.iter().filter(is_broken).map(describe).collect()
+    let summary = intended.first().map(|first| match intended.len() {
+        1 => describe(first),
+        count => format!("links lead to {count} files that `content` leaves out, first in {}", first.place),
+    });
+    summary.into_iter().chain(others.into_iter().map(describe)).collect()
 }

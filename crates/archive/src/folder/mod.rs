@@ -19,6 +19,7 @@ mod read;
 mod save;
 mod schema;
 mod selection;
+mod titles;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -185,6 +186,8 @@ struct PlacedMaterial {
     file: StoredFile,
     /// The title that it gets without a `title` setting, such as its first heading.
     default_title: String,
+    /// The other titles that it can get. `None` if it states its title, or if the folder has no `content`.
+    titles: Option<titles::Titles>,
     states_key: bool,
     states_path: bool,
 }

@@ -1,10 +1,6 @@
-//! Splits the front matter off Markdown files, and derives the title of a material.
+//! Splits the front matter off Markdown files.
 
-use lectern_markdown::Format;
-use unicode_normalization::UnicodeNormalization as _;
-
-use super::{extension, file_name};
-use crate::check::MAX_TITLE_BYTES;
+use super::extension;
 
 const TOML_FENCE: &str = "+++";
 const YAML_FENCE: &str = "---";
@@ -77,16 +73,4 @@ pub(super) fn is_page(path: &str) -> bool {
 /// isn't valid UTF-8 can still have front matter.
 pub(super) fn text<'a>(path: &str, bytes: &'a [u8]) -> &'a str {
     if is_page(path) { bytes.utf8_chunks().next().map_or("", |it| it.valid()) } else { "" }
-}
-
-/// Returns the title of a file that `content` selects: a document's first heading, or else the file's name.
-pub(super) fn title(path: &str, bytes: &[u8]) -> String {
-    let heading = Format::of(path).and_then(|format| {
-        let text = String::from_utf8_lossy(bytes);
-        let front = front_matter(&text).unwrap_or_default();
-        let stated = yaml_value(front.yaml.unwrap_or_default(), "title").map(str::to_owned);
-        stated.or_else(|| lectern_markdown::title(&text[front.len..], format))
-    });
-    let title = heading.as_deref().unwrap_or(file_name(path));
-    title[..title.floor_char_boundary(MAX_TITLE_BYTES)].trim().nfc().collect()
 }

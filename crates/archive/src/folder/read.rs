@@ -334,7 +334,9 @@ impl Reader<'_> {
         if !faults.is_empty() {
             return Err(faults.into_iter().map(|fault| self.locate(fault)).collect());
         }
-        self.folder.warnings.extend(links::warnings(&self.links, &course));
+        let unselected = self.paths.iter().filter(|_| self.folder.has_content_setting());
+        let left_out = unselected.map(|path| lectern_markdown::path_key(path)).collect();
+        self.folder.warnings.extend(links::warnings(&self.links, &course, &left_out));
         self.folder.warnings.extend(exposure::warnings(&course, self.commented));
         Ok(Folder { course, ..self.folder })
     }

@@ -113,6 +113,84 @@ fn suggestion_leaves_out_answers_and_machinery() {
     assert_eq!(suggest(&paths.map(String::from)).content, ["*.md", "n/*", "w1", "!hw1_sol.py"]);
 }
 
+fn titles(course: &Course) -> Vec<&str> {
+    course.materials.iter().map(|it| &*it.title).collect()
+}
+
+fn with_content(files: &[(&str, &str)]) -> Memory {
+    let mut all = repository("content = ['*']", &[]);
+    all.extend(files.iter().map(|(path, text)| ((*path).into(), (*text).into())));
+    all
+}
+
+#[test]
+fn repeated_titles_become_distinct() {
+    let notebook = r###"{"cells": [{"cell_type": "markdown", "source": "# Python"},
+                                 {"cell_type": "markdown", "source": "## Loops"}]}"###;
+    let files = with_content(&[
+        ("a/hw.md", "# Homework\n## Due in March"),
+        ("a/l1.md", "# Python\n## Names\n### By Ada"),
+        ("a/l2.ipynb", notebook),
+        ("a/x/main.py", ""),
+        ("a/y/main.py", ""),
+        ("b/ex1.md", "# Exercises\nSolve these.\n## Sums"),
+        ("b/ex2.md", "# Exercises\nSolve these.\n## Lists"),
+        ("b/hw.md", "# Homework\n## Due in May"),
+    ]);
+    assert_eq!(
+        titles(&open(&files).course).join(", "),
+        "Homework (a), Names, Loops, main.py (x), main.py (y), Exercises (ex1.md), Exercises (ex2.md), Homework (b)"
+    );
+}
+
+#[test]
+fn editing_a_title_leaves_its_namesake_alone() {
+    let mut files = with_content(&[("a/quiz.pdf", "1"), ("b/quiz.pdf", "2")]);
+    let mut live = open(&files).course;
+    live.materials[0].title = "First quiz".into();
+    pull(&mut files, |course| course.clone_from(&live));
+    assert_eq!(titles(&followed(&files, &live, &applied(&live))), ["First quiz", "quiz.pdf (b)"]);
+}
+
+/// Lectern 0.3 knew no `content`, and gave such pages the same title.
+#[test]
+fn titles_repeat_without_content() {
+    let files = memory(&[("materials/a.md", "# Python\n## A"), ("materials/b.md", "# Python\n## B")]);
+    assert_eq!(titles(&open(&files).course), ["Python", "Python"]);
+}
+
+#[test]
+fn series_has_keys_of_one_form() {
+    let paths = ["a/n/l1.pdf", "a/n/l2.pdf", "a/n/l3.pdf", "a/n/map.pdf", "b/n/l1.pdf", "b/n/l2/l2.pdf", "b/n/l2/1.py"];
+    let mut files = repository("content = ['*']", &paths);
+    assert_eq!(outline(&open(&files).course), "a/a-l1 a/a-l2 a/a-l3 a/map b/b-l1 b/b-l2 b/1");
+    pull(&mut files, |course| {
+        let file = file("a/n/l4.pdf");
+        course.materials.insert(3, Material { slug: "l4".into(), file, ..course.materials[0].clone() });
+    });
+}
+
+#[test]
+fn task_has_its_own_warning_about_a_link() {
+    let mut files = repository("content = ['*.md']", &["key/a.pdf", "key/b.pdf"]);
+    files.insert("README.md".into(), "[a](key/a.pdf) [b](key/b.pdf)\n[c](gone.md) [d](gone.md)".into());
+    let task = "+++\ntitle = 'A'\npoints = 1\n+++\n[c](../../gone.md)\n[a](../../key/a.pdf)";
+    files.insert("assignments/hw/task.md".into(), task.into());
+    let expected = [
+        "links lead to 2 files that `content` leaves out, first in README.md:1",
+        "README.md:2: the link to gone.md leads to no material",
+        "assignments/hw/task.md:5: the link to ../../gone.md leads to no material",
+        "assignments/hw/task.md:6: the link to ../../key/a.pdf leads to no material",
+    ];
+    assert_eq!(open(&files).warnings, expected);
+}
+
+#[test]
+fn suggestion_splits_a_term_but_not_a_week() {
+    let paths = ["2025-spring/labs/a.md", "2025-spring/notes/a.md", "week1/labs/a.md", "week1/notes/a.md"];
+    assert_eq!(suggest(&paths.map(String::from)).content, ["2025-spring/*", "week1"]);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 100, rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 

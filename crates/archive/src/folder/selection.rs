@@ -98,7 +98,12 @@ impl Selection {
     }
 
     pub(super) fn rank(&self, path: &str) -> Rank {
-        let names = path.split('/').map(|name| (!is_index(name), padded(name))).collect();
+        let mut names: Vec<_> = path.split('/').map(|name| (!is_index(name), padded(name))).collect();
+        // A document that is named after its directory is the main one there, so it comes before its examples.
+        let is_main = path.rsplit('/').nth(1).is_some_and(|it| it.eq_ignore_ascii_case(super::stem(path)));
+        if let Some((_, name)) = names.last_mut().filter(|_| is_main && is_document(path)) {
+            name.insert(0, '\0');
+        }
         (self.entry(path).map_or(usize::MAX, |(index, _)| index), names, path.into())
     }
 
@@ -130,6 +135,16 @@ pub struct Suggestion {
 fn is_document(path: &str) -> bool {
     Format::of(path).is_some_and(|format| format != Format::Html)
         || matches!(&*extension(path), "pdf" | "docx" | "pptx" | "rst")
+}
+
+/// Returns true for the name of one chapter, such as `week1`. A year, as in `2025-spring`, names a whole term.
+fn is_numbered(name: &str) -> bool {
+    let numbers: Vec<&str> = name.split(|c: char| !c.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
+    match numbers[..] {
+        [] => false,
+        [only] => !only.parse().is_ok_and(|year: u32| (1990..2100).contains(&year)),
+        _ => true,
+    }
 }
 
 fn looks_private(path: &str) -> bool {
@@ -165,7 +180,7 @@ pub fn suggest(paths: &[String]) -> Suggestion {
             continue;
         } else if files == [top] {
             format!("*.{}", top.rsplit('.').next().unwrap_or(top))
-        } else if top == "materials" || (has_chapters && !top.contains(|c: char| c.is_ascii_digit())) {
+        } else if top == "materials" || (has_chapters && !is_numbered(top)) {
             format!("{}/*", globset::escape(top))
         } else {
             globset::escape(top)

@@ -51,8 +51,10 @@ pub(super) fn pull(memory: &mut Memory, edit: impl FnOnce(&mut Course)) {
     normalize(&mut course);
     let (old, new) = (Parts::of(&folder.course).unwrap(), Parts::of(&course).unwrap());
     store(memory, update(&folder, &old, &new).unwrap());
-    assert_eq!(Parts::of(&open(memory).course).unwrap().by_id(), new.by_id());
-    assert_eq!(open(memory).course.materials, course.materials);
+    let mut pulled = open(memory);
+    pulled.keep_longer_titles(&course);
+    assert_eq!(Parts::of(&pulled.course).unwrap().by_id(), new.by_id());
+    assert_eq!(pulled.course.materials, course.materials);
 }
 
 pub(super) fn text(memory: &Memory, path: &str) -> String {

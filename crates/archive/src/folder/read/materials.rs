@@ -7,6 +7,7 @@ use serde_json::json;
 
 use super::{Reader, Table, sort_parts, store};
 use crate::folder::links::{self, Link};
+use crate::folder::titles::{self, Titles};
 use crate::folder::{
     ASSIGNMENTS, MATERIALS, ModuleDirectory, PlacedMaterial, TASK, file_name, material_path, naming, pages, stem,
 };
@@ -19,6 +20,13 @@ struct Found {
     table: Table,
     stated_key: Option<String>,
     is_listed: bool,
+}
+
+fn choose_titles(found: &mut [Found]) {
+    let chosen = titles::choose(&found.iter().filter_map(|it| it.placed.titles.as_ref()).collect::<Vec<_>>());
+    for (material, title) in found.iter_mut().filter(|it| it.placed.titles.is_some()).zip(chosen) {
+        material.placed.default_title = title;
+    }
 }
 
 impl Reader<'_> {
@@ -47,10 +55,8 @@ impl Reader<'_> {
             self.paths.remove(&path);
         }
 
-        let unnamed = found.iter().filter(|it| it.stated_key.is_none());
-        let lists: Vec<_> = unnamed.map(|it| naming::material_keys(&it.placed.path)).collect();
-        let mut keys =
-            naming::choose(&lists, found.iter().filter_map(|it| it.stated_key.clone()).collect()).into_iter();
+        choose_titles(&mut found);
+        let mut keys = self.choose_keys(&found).into_iter();
         for material in found {
             let key = material.stated_key.clone().or_else(|| keys.next()).unwrap_or_default();
             self.attempt(|reader| reader.add_material(key, material));
@@ -60,6 +66,17 @@ impl Reader<'_> {
         }
         self.find_directories();
         self.modules(root)
+    }
+
+    /// Returns the keys of the materials that state none.
+    fn choose_keys(&self, found: &[Found]) -> Vec<String> {
+        let taken = found.iter().filter_map(|it| it.stated_key.clone()).collect();
+        let paths: Vec<&str> = found.iter().filter(|it| it.stated_key.is_none()).map(|it| &*it.placed.path).collect();
+        if self.folder.has_content_setting() {
+            naming::choose_by_series(&paths, &self.folder.layout.selection, taken)
+        } else {
+            naming::choose(&paths.into_iter().map(naming::material_keys).collect::<Vec<_>>(), taken)
+        }
     }
 
     fn selected_paths(&mut self, root: &Table) -> Result<BTreeSet<String>> {
@@ -117,8 +134,9 @@ impl Reader<'_> {
         }
         self.links.extend(found.into_iter().map(|link| Link { page: name.into(), ..link }));
 
-        let default_title = if self.folder.has_content_setting() {
-            pages::title(path, &bytes)
+        let titles = self.folder.has_content_setting().then(|| Titles::read(path, &bytes));
+        let default_title = if let Some(titles) = &titles {
+            titles.plain.clone()
         } else {
             pages::yaml_value(yaml, "title").or_else(|| pages::heading(body)).unwrap_or_else(|| stem(path)).into()
         };
@@ -126,6 +144,7 @@ impl Reader<'_> {
             path: path.into(),
             file: store(&mut self.folder, path, name, &bytes, front.len),
             default_title,
+            titles: titles.filter(|_| !table.fields.contains_key("title")),
             states_key: stated_key.is_some(),
             states_path: stated_path.is_some(),
         };
@@ -189,7 +208,7 @@ impl Reader<'_> {
         if materials.contains_key(name) {
             return Ok(name.clone());
         }
-        let fitting = materials.iter().filter(|(_, it)| naming::material_keys(&it.path).contains(name));
+        let fitting = materials.iter().filter(|(_, it)| naming::can_have_key(&it.path, name));
         let message = match &*fitting.map(|(key, _)| key.as_str()).collect::<Vec<_>>() {
             [key] => return Ok((*key).into()),
             [] => format!("there is no material `{name}`; a key is a file's name without its extension"),

@@ -14,6 +14,10 @@ impl<'a> Renderer<'a> {
         let layout = self.layout;
         let short_key = |path: &str| naming::material_keys(path).swap_remove(0);
         let short_keys: BTreeSet<String> = layout.materials.values().map(|it| short_key(&it.path)).collect();
+        // A new file that joins one of these series would get a longer key too.
+        let with_longer_keys = layout.materials.iter().filter(|(key, it)| **key != short_key(&it.path));
+        let clashing: BTreeSet<_> =
+            with_longer_keys.map(|(_, it)| naming::series(&it.path, &layout.selection)).collect();
         let mut listed = Vec::new();
         for part in self.parts.of_kind(Kind::Material) {
             let key = &part.id.key;
@@ -22,7 +26,9 @@ impl<'a> Renderer<'a> {
             let path = unmoved.map_or_else(|| self.new_path(key, &file.name), |it| it.path.clone());
             self.material_paths.insert(key, path.clone());
 
-            let states_key = unmoved.map_or(*key != short_key(&path) || short_keys.contains(key), |it| it.states_key);
+            let may_clash = short_keys.contains(key)
+                || (!layout.selection.is_empty() && clashing.contains(&naming::series(&path, &layout.selection)));
+            let states_key = unmoved.map_or(*key != short_key(&path) || may_clash, |it| it.states_key);
             let states_path = unmoved.map_or(material_path(&path) != file.name, |it| it.states_path);
             let mut settings = self.settings(part, if states_key { "" } else { key }, false);
             settings.extend(states_path.then(|| ("path".into(), file.name.clone().into())));
