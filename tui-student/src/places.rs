@@ -125,8 +125,8 @@ pub fn preview(place: &Place, model: &Model) -> Option<String> {
         ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
         PAGE => {
             let page = model.finder.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
-            let is_markdown = material_of(place, model)?.kind() == v1::MaterialKind::Markdown;
-            Some(if is_markdown { page.clone() } else { plain_text_as_markdown(page) })
+            let markdown = lectern_cli::material::page_markdown(material_of(place, model)?, page);
+            Some(markdown.unwrap_or_else(|| plain_text_as_markdown(page)))
         }
         _ => None,
     }

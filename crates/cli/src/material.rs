@@ -12,6 +12,9 @@ use crate::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, json, pages, text, transfer};
 
+/// If more materials have a key like a mistyped one, the list is of more use.
+const MAX_SUGGESTIONS: usize = 4;
+
 /// Material subcommands for both students and staff.
 #[derive(Subcommand, Debug)]
 pub enum ReadCommand {
@@ -66,11 +69,40 @@ pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
 /// Fetches a material.
 pub async fn get(material: &AssignmentRef, session: &Session) -> Result<v1::Material> {
     let request = v1::GetMaterialRequest { course: material.course.clone(), material: material.assignment.clone() };
-    Ok(session.call(request).await.map_err(|error| with_list_advice(error, material))?.material.unwrap_or_default())
+    match session.call(request).await {
+        Ok(response) => Ok(response.material.unwrap_or_default()),
+        Err(error) => Err(with_advice(error, material, session).await),
+    }
 }
 
-fn with_list_advice(error: Error, material: &AssignmentRef) -> Error {
-    error.if_not_found(format!("run `material list {}`", material.course))
+/// If there is no such material, advises those with a similar key, or else the list.
+async fn with_advice(error: Error, wanted: &AssignmentRef, session: &Session) -> Error {
+    if !matches!(error, Error::Refused { code: Code::NotFound, .. }) {
+        return error;
+    }
+    let materials = Box::pin(all(&wanted.course, session)).await.unwrap_or_default();
+    error.if_not_found(advice(wanted, &materials))
+}
+
+fn advice(wanted: &AssignmentRef, materials: &[v1::Material]) -> String {
+    let letters = |text: &str| text.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
+    let name = letters(&wanted.assignment);
+    let similar = materials.iter().filter(|it| letters(&it.slug).contains(&name));
+    let similar: Vec<String> = similar.map(|it| format!("`{}/{}`", wanted.course, it.slug)).collect();
+    if (1..=MAX_SUGGESTIONS).contains(&similar.len()) {
+        format!("try {}", similar.join(" or "))
+    } else {
+        format!("run `material list {}`", wanted.course)
+    }
+}
+
+async fn all(course: &str, session: &Session) -> Result<Vec<v1::Material>> {
+    pages::all(session, |page_token| v1::ListMaterialsRequest {
+        course: course.into(),
+        page_token,
+        ..Default::default()
+    })
+    .await
 }
 
 /// Returns a material's path, such as `week1/notes.md`.
@@ -95,6 +127,30 @@ pub fn file_to_save(file: &v1::FileRef) -> v1::FileRef {
 /// Returns true if the reader shows a material with its links and pictures.
 pub fn is_page(material: &v1::Material) -> bool {
     material.kind() == v1::MaterialKind::Markdown || lectern_extract::is_notebook(path_of(material))
+}
+
+/// Returns true for source code and data that are plain text.
+pub fn is_source(material: &v1::Material) -> bool {
+    const EXTENSIONS: &str = "c cc cpp cs css csv go h hpp hs java jl js json kt m ml py qmd r rb rkt rmd rs rst s scala \
+                              sh sql tex toml ts tsv yaml yml";
+    let extension = path_of(material).rsplit_once('.').map_or("", |(_, extension)| extension);
+    EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension))
+}
+
+/// Returns a page's text as Markdown, if the material is Markdown or a notebook.
+pub fn page_markdown(material: &v1::Material, page: &str) -> Option<String> {
+    if lectern_extract::is_notebook(path_of(material)) {
+        return Some(lectern_extract::notebook_markdown(page));
+    }
+    (material.kind() == v1::MaterialKind::Markdown).then(|| page.into())
+}
+
+fn kind_name(material: &v1::Material) -> String {
+    match material.kind() {
+        v1::MaterialKind::Other if lectern_extract::is_notebook(path_of(material)) => "notebook".into(),
+        v1::MaterialKind::Other if is_source(material) => "source".into(),
+        kind => json::enum_name(kind.as_str_name(), "MATERIAL_KIND"),
+    }
 }
 
 /// Leaves out the pictures that a reader reaches through a page.
@@ -143,12 +199,7 @@ pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Resu
         ..Default::default()
     })
     .await?;
-    let materials = pages::all(session, |page_token| v1::ListMaterialsRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let materials = all(&course.to_string(), session).await?;
     let value = json!({
         "modules": modules.iter().map(json::module).collect::<Vec<_>>(),
         "materials": materials.iter().map(json::material).collect::<Vec<_>>(),
@@ -164,7 +215,7 @@ pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Resu
                 material.slug.clone(),
                 material.title.clone(),
                 module_name(&material.module_id).to_owned(),
-                json::enum_name(material.kind().as_str_name(), "MATERIAL_KIND"),
+                kind_name(material),
                 material.file.as_ref().map_or_else(String::new, |file| text::size(file.size)),
                 match viewer {
                     Viewer::Staff => visibility(material, &modules),
@@ -186,7 +237,10 @@ async fn read_pages(material: &AssignmentRef, pages: PagesArg, session: &Session
         first_page: pages.page,
         page_count: pages.pages,
     };
-    let response = session.call(request).await.map_err(|error| with_list_advice(error, material))?;
+    let response = match session.call(request).await {
+        Ok(response) => response,
+        Err(error) => return Err(with_advice(error, material, session).await),
+    };
     mark_opened(material, session).await?;
     show_pages(&response, session)
 }
@@ -221,5 +275,32 @@ async fn mark_opened(material: &AssignmentRef, session: &Session) -> Result<()> 
         // The server records the opening of a material only for students. Staff get a `WRONG_ROLE` error, so ignore it.
         Err(error) if error.is_refused_for("WRONG_ROLE") => Ok(()),
         other => other.map(|_| ()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn material(slug: &str, name: &str) -> v1::Material {
+        let file = Some(v1::FileRef { name: name.into(), ..Default::default() });
+        v1::Material { slug: slug.into(), kind: v1::MaterialKind::Other.into(), file, ..Default::default() }
+    }
+
+    #[test]
+    fn advises_similar_keys() {
+        let materials = ["a-lecture06", "b-lecture06", "b-lecture07"].map(|slug| material(slug, ""));
+        let advise = |name: &str| advice(&AssignmentRef { course: "cs1".into(), assignment: name.into() }, &materials);
+        assert_eq!(advise("Lecture_06"), "try `cs1/a-lecture06` or `cs1/b-lecture06`");
+        assert_eq!(advise("lab"), "run `material list cs1`");
+    }
+
+    #[test]
+    fn notebook_is_named_and_previewed_as_one() {
+        let materials = ["a.ipynb", "a.py", "a.zip"].map(|name| material("a", name));
+        assert_eq!(materials.each_ref().map(kind_name), ["notebook", "source", "other"]);
+        let page = "-- cell 1: text --\n# Sums";
+        assert_eq!(page_markdown(&materials[0], page).as_deref(), Some("# Sums"));
+        assert_eq!(page_markdown(&materials[1], page), None);
     }
 }

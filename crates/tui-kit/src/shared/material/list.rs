@@ -194,14 +194,6 @@ pub(super) fn is_notebook(material: &v1::Material) -> bool {
     lectern_extract::is_notebook(path_of(material))
 }
 
-/// Returns true for source code and data that are plain text.
-pub(super) fn is_source(material: &v1::Material) -> bool {
-    const EXTENSIONS: &str = "c cc cpp cs css csv go h hpp hs java jl js json kt m ml py qmd r rb rkt rmd rs rst s scala \
-                              sh sql tex toml ts tsv yaml yml";
-    let extension = path_of(material).rsplit_once('.').map_or("", |(_, extension)| extension);
-    EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension))
-}
-
 /// Returns a one-word label for the material's kind, such as `PDF`.
 pub fn kind(material: &v1::Material) -> &'static str {
     match material.kind() {

@@ -112,7 +112,9 @@ impl<P: SharedScreens> ReaderScreen<P> {
     /// Creates a reader for a material in the course with the slug `course`.
     pub fn new(course: &str, material: v1::Material) -> Self {
         let text = match material.kind() {
-            _ if list::is_word_document(&material) || list::is_source(&material) => Text::Paged(Reader::new()),
+            _ if list::is_word_document(&material) || lectern_cli::material::is_source(&material) => {
+                Text::Paged(Reader::new())
+            }
             v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
             _ if lectern_cli::material::is_page(&material) => {
                 Text::Markdown { view: MarkdownView::with_links(), pages: BTreeMap::new(), total: None, failure: None }
