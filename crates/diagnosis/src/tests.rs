@@ -71,6 +71,13 @@ Hint from your instructor: A day has 24 hours.";
 }
 
 #[test]
+fn loop_over_digits_is_not_blamed_on_equal_sides() {
+    let code = "x = int(input())\ntotal = 0\nwhile x > 9:\n    total += x % 10\n    x //= 10\nprint(\"Sum:\", total)\n";
+    let diagnosis = explain("a.py", code, "Input:\n12345\nExpected:\nSum: 15\nActual:\nSum: 14");
+    assert!(diagnosis.explanation.ends_with("The loop in line 3 ends as soon as `x` is `9` or less."), "{diagnosis}");
+}
+
+#[test]
 fn blames_loop_update_if_later_iteration_is_wrong() {
     let code =
         "rest = int(input())\nfor size in sizes:\n    n = rest // size\n    print(n, 'of', size)\n    rest -= size\n";

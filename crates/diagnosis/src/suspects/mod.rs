@@ -144,10 +144,16 @@ fn late_start<'s, 'a>(program: &'s Program<'a>, statement: &'s Statement<'a>) ->
 /// equal values. Comparisons with 0 or 1 are ignored.
 fn strict_comparison<'s, 'a>(program: &'s Program<'a>, step: &Statement<'a>) -> Option<Suspect<'s, 'a>> {
     let statement = program.enclosing(step).into_iter().next().filter(|it| it.is_condition())?;
-    let (value, _) = operands(statement.code().mask, ">").find(|(_, limit)| !matches!(*limit, "0" | "1"))?;
+    let (value, limit) = operands(statement.code().mask, ">").find(|(_, limit)| !matches!(*limit, "0" | "1"))?;
     // Require the block to change the tested value. This excludes a search for a maximum, which uses `>` on purpose.
     let is_reduced = program.body(statement).iter().any(|it| it.assigns(value));
-    let reason = format!("The condition in line {} is false if both sides are equal.", statement.line);
+    // A loop that takes digits off a number usually has the wrong limit, which `>=` wouldn't correct.
+    let is_divided = program.body(statement).iter().any(|it| it.assigns(value) && it.code().mask.contains("//"));
+    let reason = if is_divided && statement.is_loop() {
+        format!("The loop in line {} ends as soon as {} is {} or less.", statement.line, quote(value), quote(limit))
+    } else {
+        format!("The condition in line {} is false if both sides are equal.", statement.line)
+    };
     is_reduced.then_some(Suspect { statement, reason })
 }
 
