@@ -138,7 +138,7 @@ pub struct TryArgs {
     /// Run the tests twice, and fail if the results differ.
     #[arg(long)]
     pub twice: bool,
-    /// Show the result in the format of `lectern-student check show`, with only the tests that students see
+    /// Show the result in the format of `lectern-student test show`, with only the tests that students see
     /// immediately.
     #[arg(long)]
     pub as_student: bool,

@@ -9,7 +9,9 @@ use lectern_cli::runner::NewTestsArgs;
 use lectern_cli::{Error, Result, input, output, text};
 use lectern_client::walk_directory;
 use lectern_diagnosis::SourceFile;
-use lectern_runner::{Bundle, Example, ImageRef, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work};
+use lectern_runner::{
+    Bundle, Example, ImageRef, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work, truncate_middle,
+};
 use serde_json::json;
 
 /// The extensions of expected outputs and notes, which often lie beside inputs.
@@ -17,7 +19,10 @@ const NOT_INPUTS: [&str; 6] = ["out", "output", "ans", "expected", "desc", "md"]
 /// Words that name an expected output, each with the word in the name of its input.
 const OUTPUT_WORDS: [(&str, &str); 5] =
     [("output", "input"), ("out", "in"), ("expected", "input"), ("expected_output", "input"), ("answer", "input")];
-const PREVIEW_CHARS: usize = 28;
+/// The longest input or output that fits into a table.
+const MAX_CELL_CHARS: usize = 28;
+/// Longer inputs and outputs are shown without their middle.
+const MAX_SHOWN_BYTES: usize = 2_000;
 
 pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
     let target = args.output.join(TESTS_FILE);
@@ -30,7 +35,7 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
             "the solution is in the tests' folder, so it would replace students' work. Choose another --output",
         ));
     }
-    let mut examples = read_inputs(&args.inputs)?;
+    let mut examples = read_inputs(&args.inputs, &args.typed)?;
     let single = runner.state().create_scratch()?;
     let solution = if args.solution.is_dir() {
         args.solution.as_path()
@@ -57,11 +62,10 @@ pub fn run(args: &NewTestsArgs, runner: &Runner, as_json: bool) -> Result<()> {
         "tests": examples.iter().map(|it| &it.name).collect::<Vec<_>>(),
     });
     output::show(as_json, value, || {
-        let rows = examples.iter().map(|it| vec![it.name.clone(), preview(&it.input), preview(&it.output)]);
         let commands: Vec<&str> = recipe.build.iter().chain([&recipe.run]).map(String::as_str).collect();
         format!(
             "{}\nWrote {} to {}. The solution passes.\nStudents' work is run with: {}\n{}",
-            text::table(&["test", "input", "output"], rows, ""),
+            describe(&examples),
             text::count(examples.len(), "test", "tests"),
             target.display(),
             text::clean(&commands.join("; ")),
@@ -89,8 +93,8 @@ fn require_pass(tests: &str, solution: &Path, image: Option<&ImageRef>, runner: 
     )))
 }
 
-/// Reads the input files. Each test is named after its file.
-fn read_inputs(paths: &[PathBuf]) -> Result<Vec<Example>> {
+/// Reads the inputs. A test is named after its file, and typed inputs are numbered.
+fn read_inputs(paths: &[PathBuf], typed: &[String]) -> Result<Vec<Example>> {
     let mut files = Vec::new();
     for path in paths {
         if path.is_dir() {
@@ -98,12 +102,15 @@ fn read_inputs(paths: &[PathBuf]) -> Result<Vec<Example>> {
             let names: BTreeSet<String> = all.iter().map(|file| file.name.to_lowercase()).collect();
             let inside = all.into_iter().filter(|file| is_input(&file.name.to_lowercase(), &names));
             files.extend(inside.map(|file| (PathBuf::from(file.name), file.path)));
+        } else if matches!(path.try_exists(), Ok(false)) {
+            let message = format!("there is no file {}. To give the input itself, use --input", path.display());
+            return Err(Error::local_file(message));
         } else {
             files.push((path.file_name().unwrap_or_default().into(), path.clone()));
         }
     }
-    if files.is_empty() {
-        return Err(Error::usage("there are no inputs. Save the input of each test in a file"));
+    if files.is_empty() && typed.is_empty() {
+        return Err(Error::usage("there are no inputs. Save the input of each test in a file, or use --input"));
     }
     let (mut examples, mut sources) = (Vec::new(), BTreeMap::new());
     for (name, path) in &files {
@@ -119,7 +126,17 @@ fn read_inputs(paths: &[PathBuf]) -> Result<Vec<Example>> {
         let input = input::read_text(path)?.trim_start_matches('\u{feff}').replace("\r\n", "\n");
         examples.push(Example { name, input, ..Example::default() });
     }
+    let names = (1..=files.len() + typed.len()).map(|number| format!("input-{number}"));
+    for (text, name) in typed.iter().zip(names.filter(|name| !sources.contains_key(name))) {
+        examples.push(Example { name, input: unescape(text), ..Example::default() });
+    }
     Ok(examples)
+}
+
+/// Turns `\n` into a line break and `\\` into a backslash, and ends the last line.
+fn unescape(typed: &str) -> String {
+    let text = typed.split(r"\\").map(|part| part.replace(r"\n", "\n")).collect::<Vec<_>>().join("\\");
+    if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" }
 }
 
 fn is_hidden(name: &str) -> bool {
@@ -145,9 +162,42 @@ fn read_sources(solution: &Path) -> Result<Vec<SourceFile>> {
     Ok(sources)
 }
 
-/// Returns the start of a text, on one line.
-fn preview(text: &str) -> String {
-    let line = text.trim().replace('\n', "\\n");
-    let start: String = line.chars().take(PREVIEW_CHARS).collect();
-    text::clean(&if start == line { start } else { format!("{start}…") })
+/// Shows each test's input and output, because the instructor must check them. Short ones are shown as a table.
+fn describe(examples: &[Example]) -> String {
+    let fits = |text: &String| !text.trim().contains('\n') && text.trim().chars().count() <= MAX_CELL_CHARS;
+    if examples.iter().all(|it| fits(&it.input) && fits(&it.output)) {
+        let row = |it: &Example| [&it.name, &it.input, &it.output].map(|text| text::clean(text.trim())).to_vec();
+        return text::table(&["test", "input", "output"], examples.iter().map(row), "");
+    }
+    let mut lines = Vec::new();
+    for example in examples {
+        lines.push(text::clean(&example.name));
+        for (label, content) in [("Input:", &example.input), ("Output:", &example.output)] {
+            lines.push(format!("  {label}"));
+            let shown = text::clean_body(&truncate_middle(content.trim_end(), MAX_SHOWN_BYTES));
+            lines.extend(shown.lines().map(|line| format!("    {line}")));
+        }
+    }
+    lines.join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typed_inputs_become_numbered_tests() {
+        let examples = read_inputs(&[], &[r"2\n-3".into(), r"a\\n".into(), String::new()]).unwrap();
+        let found: Vec<_> = examples.iter().map(|it| (&*it.name, &*it.input)).collect();
+        assert_eq!(found, [("input-1", "2\n-3\n"), ("input-2", "a\\n\n"), ("input-3", "")]);
+        assert!(read_inputs(&["12345".into()], &[]).unwrap_err().to_string().contains("--input"));
+    }
+
+    #[test]
+    fn long_output_is_shown_whole() {
+        let output = "Enter a number: The sum of digits in 12 is 3\nBye\n".into();
+        let example = Example { name: "twelve".into(), input: "12\n".into(), output, ..Example::default() };
+        let expected = "twelve\n  Input:\n    12\n  Output:\n    Enter a number: The sum of digits in 12 is 3\n    Bye";
+        assert_eq!(describe(&[example]), expected);
+    }
 }

@@ -324,3 +324,19 @@ fn module_is_recognised_by_its_materials() {
     example.edit("course.toml", "Week 1", "First");
     example.course("apply", &["--yes"]).refused(REFUSED, "LIKELY_RENAME");
 }
+
+#[test]
+fn second_init_advises_apply() {
+    let refused = Example::new().course("init", &[]);
+    assert!(refused.code == REFUSED && refused.stderr.contains("course apply"), "{}", refused.stderr);
+}
+
+#[test]
+fn next_lists_grades_until_they_are_posted() {
+    let class = Class::with_nodes(1);
+    class.assignment("hidden", &["--points", "10", "--post-at-once", "false"]);
+    class.instructor.run_line("grade set cs101/hidden ada 1").ok();
+    assert_eq!(class.instructor.run_line("next").column("needs_posting", "slug"), ["hidden"]);
+    class.instructor.run_line("grade post cs101/hidden").ok();
+    assert_eq!(class.instructor.run_line("next").json()["needs_posting"], json!([]));
+}

@@ -76,14 +76,23 @@ async fn list(course: &CourseArg, section: &SectionArg, session: &Session) -> Re
     })
 }
 
+/// Returns the number of grades that students can't see yet. It is 0 unless the caller is on the staff.
+pub fn grades_to_post(assignment: &v1::Assignment) -> u32 {
+    assignment.counts.map_or(0, |counts| counts.graded.saturating_sub(counts.posted))
+}
+
 /// Describes an assignment's status. Students see the status of their own work, and staff see submission counts for the
 /// class.
 fn status_text(assignment: &v1::Assignment) -> String {
     let published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     if let Some(counts) = &assignment.counts {
         let hidden = if published { "" } else { " · not published" };
+        let to_post = match grades_to_post(assignment) {
+            0 => String::new(),
+            count => format!(", {count} to post"),
+        };
         return format!(
-            "{} of {} submitted, {} to grade{hidden}",
+            "{} of {} submitted, {} to grade{to_post}{hidden}",
             counts.submitted, counts.students, counts.needs_grading
         );
     }
@@ -291,5 +300,16 @@ mod tests {
     fn excused_status_takes_precedence() {
         let mine = v1::MySubmissionState { excused: true, score: Some(POINT), late: true, ..Default::default() };
         assert_eq!(status_text(&assignment(mine)), "excused");
+    }
+
+    #[test]
+    fn status_counts_grades_to_post() {
+        let status = |posted| {
+            let counts = v1::AssignmentCounts { students: 3, submitted: 2, graded: 2, posted, needs_grading: 0 };
+            let settings = Some(v1::AssignmentSettings { published: true, ..Default::default() });
+            status_text(&v1::Assignment { settings, counts: Some(counts), ..Default::default() })
+        };
+        assert_eq!(status(1), "2 of 3 submitted, 0 to grade, 1 to post");
+        assert_eq!(status(2), "2 of 3 submitted, 0 to grade");
     }
 }

@@ -18,8 +18,11 @@ pub struct NewTestsArgs {
     /// Your solution in Python, C or Java: a file or a folder. Students must use the same file names.
     pub solution: PathBuf,
     /// Files with the standard input of one test each, or folders of such files.
-    #[arg(required = true)]
+    #[arg(required_unless_present = "typed")]
     pub inputs: Vec<PathBuf>,
+    /// The standard input of one test, with `\n` between its lines. Repeat it for more tests.
+    #[arg(long = "input", value_name = "TEXT", allow_hyphen_values = true)]
+    pub typed: Vec<String>,
     /// The folder for the tests.
     #[arg(long, value_name = "DIR", default_value = "tests")]
     pub output: PathBuf,
@@ -29,7 +32,7 @@ pub struct NewTestsArgs {
     /// The shell command that compiles the program.
     #[arg(long, value_name = "COMMAND", requires = "run")]
     pub build: Option<String>,
-    /// Run the solution in this image. Give the same one to `checker set`.
+    /// Run the solution in this image. Give the same one to `test set`.
     #[arg(long)]
     pub image: Option<String>,
     /// Replace the folder's autograding.json.
@@ -44,6 +47,7 @@ impl NewTestsArgs {
         for (name, value) in [("run", &self.run), ("build", &self.build), ("image", &self.image)] {
             command.args(value.iter().map(|value| format!("--{name}={value}")));
         }
+        command.args(self.typed.iter().map(|text| format!("--input={text}")));
         command.args(self.force.then_some("--force")).args(as_json.then_some("--json"));
         command.arg("--output").arg(&self.output).arg("--").arg(&self.solution).args(&self.inputs);
         command

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
+use lectern_archive::folder::COURSE_FILE;
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::bundle::Bundle;
 use lectern_cli::preparation::Samples;
@@ -76,9 +77,25 @@ async fn new(args: &runner::NewTestsArgs, session: &Session) -> Result<()> {
     notes.lines().for_each(output::note);
     output::bytes(&ended.stdout);
     if !session.is_json() {
-        output::note(&format!("To use them: test set COURSE/ASSIGNMENT {}", args.output.display()));
+        output::note(&next_step(&args.output));
     }
     Ok(())
+}
+
+/// Says how new tests get to the server. In a course folder, they go with their assignment.
+fn next_step(tests: &Path) -> String {
+    let assignment = tests.parent().filter(|_| tests.ends_with("tests"));
+    let root = assignment.and_then(Path::parent).filter(|it| it.ends_with("assignments")).and_then(Path::parent);
+    let (Some(assignment), Some(root)) = (assignment, root.filter(|it| it.join(COURSE_FILE).exists())) else {
+        return format!("To use them: test set COURSE/ASSIGNMENT {}", tests.display());
+    };
+    let root = if root.as_os_str().is_empty() { Path::new(".") } else { root }.display();
+    let task = assignment.join("task.md");
+    if task.exists() {
+        format!("To use them: course apply {root}")
+    } else {
+        format!("To use them, write {}, then run: course apply {root}", task.display())
+    }
 }
 
 pub async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
@@ -284,7 +301,15 @@ async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
         ),
         Some(checker) => format!("{target}\n{}", describe(checker, &found).join("\n")),
         None => format!("{target} has no tests. Set them with: test set {target} BUNDLE"),
-    })
+    })?;
+    let scores = found.checker.as_ref().and_then(|it| it.settings.as_ref()).map(v1::CheckerSettings::scores);
+    if !session.is_json()
+        && matches!(scores, Some(CheckScores::Grade | CheckScores::Criteria))
+        && assignment::get(target, session).await.is_ok_and(|it| it.settings.is_some_and(|it| it.post_manually))
+    {
+        output::note(&format!("Students see their grades after: grade post {target}"));
+    }
+    Ok(())
 }
 
 /// Returns the lines that describe a checker's settings, queue and runners.
@@ -686,5 +711,17 @@ mod tests {
         let rerun = v1::Rerun { total: 95, done: 95, up: 12, down: 3, same: 80, ..Default::default() };
         assert_eq!(format_rerun(&rerun), "12 up, 3 down, 80 the same");
         assert_eq!(format_rerun(&v1::Rerun { done: 4, ..rerun }), "4 of 95 checked");
+    }
+
+    #[test]
+    fn new_tests_in_a_course_folder_are_applied() {
+        let folder = Scratch::new().unwrap();
+        let tests = folder.path().join("assignments/hw1/tests");
+        assert!(next_step(&tests).starts_with("To use them: test set "));
+        std::fs::create_dir_all(&tests).unwrap();
+        std::fs::write(folder.path().join(COURSE_FILE), "").unwrap();
+        assert!(next_step(&tests).contains("task.md, then run: course apply "));
+        std::fs::write(tests.with_file_name("task.md"), "").unwrap();
+        assert_eq!(next_step(&tests), format!("To use them: course apply {}", folder.path().display()));
     }
 }

@@ -1,10 +1,12 @@
 //! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
 use lectern_cli::args::AssignmentRef;
+use lectern_cli::assignment::grades_to_post;
 use lectern_cli::section::SectionArg;
 use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Result, Session, json, pages, submission, text, transfer};
+use lectern_cli::{Result, Session, json, output, pages, submission, text, transfer};
 use lectern_proto::v1;
+use serde_json::Value;
 
 use super::{bulk, rubric};
 use crate::cli::SubmissionCommand;
@@ -132,22 +134,26 @@ async fn list(assignment: &AssignmentRef, needs_grading: bool, section: &Section
     })
 }
 
-/// Lists the assignments with work to grade, in every course where the caller is on the staff.
+/// Lists the assignments with work to grade or grades to post, in every course where the caller is on the staff.
 pub async fn next(session: &Session) -> Result<()> {
     let home = session.call(v1::GetHomeRequest {}).await?;
     let mut waiting = Vec::new();
-    for course in home.courses.iter().filter(|course| course.needs_grading > 0) {
+    let mut to_post = Vec::new();
+    let staff = [v1::EnrollmentType::Ta as u32, v1::EnrollmentType::Instructor as u32];
+    for course in home.courses.iter().filter(|course| course.needs_grading > 0 || staff.contains(&course.my_type)) {
         let assignments = pages::all(session, |page_token| v1::ListAssignmentsRequest {
             course: course.slug.clone(),
             page_token,
             ..Default::default()
         })
         .await?;
+        to_post.extend(assignments.iter().filter(|it| grades_to_post(it) > 0).cloned());
         waiting.extend(
             assignments.into_iter().filter(|it| it.counts.as_ref().is_some_and(|counts| counts.needs_grading > 0)),
         );
     }
-    let value = json::list("needs_grading", waiting.iter().map(json::assignment).collect());
+    let mut value = json::list("needs_grading", waiting.iter().map(json::assignment).collect());
+    value["needs_posting"] = to_post.iter().map(json::assignment).collect::<Value>();
     session.show(value, || {
         let rows = waiting.iter().map(|assignment| {
             let count = assignment.counts.map_or(0, |counts| counts.needs_grading);
@@ -155,5 +161,10 @@ pub async fn next(session: &Session) -> Result<()> {
             vec![format!("{}/{}", assignment.course_slug, assignment.slug), title, count.to_string()]
         });
         text::table(&["assignment", "title", "to grade"], rows, "No work needs a grade.")
-    })
+    })?;
+    for assignment in to_post.iter().filter(|_| !session.is_json()) {
+        let grades = text::count(grades_to_post(assignment), "grade", "grades");
+        output::note(&format!("{grades} to post: grade post {}/{}", assignment.course_slug, assignment.slug));
+    }
+    Ok(())
 }

@@ -32,7 +32,11 @@ pub fn run(dir: &Path, session: &Session) -> Result<()> {
     let absolute = dir.canonicalize().unwrap_or_else(|_| dir.into());
     let slug = absolute.file_name().map(|name| slugify(&name.to_string_lossy())).filter(|slug| !slug.is_empty());
     let slug = slug.unwrap_or_else(|| "cs101".into());
-    if dir.is_dir() && !dir.join(COURSE_FILE).exists() {
+    if dir.join(COURSE_FILE).exists() {
+        let dir = dir.display();
+        return Err(Error::local_file(format!("{dir} has a {COURSE_FILE} already. To use it: course apply {dir}")));
+    }
+    if dir.is_dir() {
         let paths: Vec<String> = Listing::read(dir)?.files.into_keys().collect();
         let suggestion = folder::suggest(&paths);
         // A new repository often has these two files, and nothing to teach from.
