@@ -25,6 +25,8 @@ const MAX_COURSES: usize = 100;
 const MAX_GRADES: usize = 10;
 /// The maximum number of unread items to show, such as threads and announcements.
 const MAX_UNREAD: usize = 20;
+/// This many unread announcements are shown however old they are.
+const KEPT_ANNOUNCEMENTS: usize = 5;
 /// The counts of ungraded attempts and pending late-work requests are capped at this number.
 const MAX_COUNTED: usize = 1_000;
 
@@ -48,16 +50,30 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
         standings.extend(standing.map(|standing| (access, standing)));
     }
     let mut candidates = Vec::new();
+    let mut grades: Vec<(i64, v1::HomeGrade)> = Vec::new();
     for (access, standing) in &standings {
         candidates.extend(standing.due.iter().map(|candidate| (access, candidate)));
-        home.grades.extend_from_slice(&standing.grades);
+        grades.extend_from_slice(&standing.grades);
     }
     home.due = due::soonest(view, candidates)?;
-    home.grades.sort_by_key(|grade| std::cmp::Reverse(grade.posted_at_ms));
-    home.grades.truncate(MAX_GRADES);
-    home.unread.sort_by_key(|item| std::cmp::Reverse(item.at_ms));
-    home.unread.truncate(MAX_UNREAD);
+    grades.sort_by_key(|(changed_at_ms, _)| std::cmp::Reverse(*changed_at_ms));
+    home.grades = grades.into_iter().take(MAX_GRADES).map(|(_, grade)| grade).collect();
+    keep_newest(&mut home.unread);
     Ok(home)
+}
+
+/// Keeps the newest unread items, newest first. Busy threads don't push out the newest announcements.
+fn keep_newest(unread: &mut Vec<v1::UnreadItem>) {
+    unread.sort_by_key(|item| std::cmp::Reverse(item.at_ms));
+    let is_announcement = |item: &v1::UnreadItem| !item.announcement_id.is_empty();
+    let mut reserved = unread.iter().filter(|item| is_announcement(item)).count().min(KEPT_ANNOUNCEMENTS);
+    let mut free = MAX_UNREAD - reserved;
+    unread.retain(|item| {
+        let room = if reserved > 0 && is_announcement(item) { &mut reserved } else { &mut free };
+        let fits = *room > 0;
+        *room = room.saturating_sub(1);
+        fits
+    });
 }
 
 /// Summarises a course, and adds its newest unread items to `unread`. Only students have a `standing`.
@@ -245,6 +261,18 @@ mod tests {
         assert_eq!((home.grades.len(), home.grades[0].score), (10, 7 * POINT));
         let course = &home.courses[0];
         assert_eq!((course.current_score, course.current_possible), (12 * 7 * POINT, 12 * 10 * POINT));
+    }
+
+    #[test]
+    fn old_announcement_stays_among_unread_items() {
+        let item = |at_ms: i64| v1::UnreadItem {
+            at_ms,
+            announcement_id: if at_ms == 0 { "lab".into() } else { String::new() },
+            ..v1::UnreadItem::default()
+        };
+        let mut unread: Vec<_> = (0..30).map(item).collect();
+        keep_newest(&mut unread);
+        assert_eq!(unread, (11..30).rev().chain([0]).map(item).collect::<Vec<_>>());
     }
 
     #[test]

@@ -249,3 +249,29 @@ fn preexisting_content_causes_no_notification() {
     let second = vec![(NotificationKind::Material, "Title of second".to_owned())];
     assert_eq!((list_unread(&class, "ada"), list_unread(&class, "carl")), (second, vec![]));
 }
+
+#[test]
+fn changed_grade_is_first_on_home() {
+    let mut class = Class::new();
+    let latest = |class: &Class| {
+        let home = class.world.query("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {}));
+        home.unwrap().grades.remove(0).assignment_slug
+    };
+    for assignment in ["hw1", "hw2"] {
+        class.assignment(assignment, 10, |_| {});
+        let (course, assignment) = (String::from("cs101"), String::from(assignment));
+        let set = v1::SetGradeRequest {
+            course: course.clone(),
+            assignment: assignment.clone(),
+            user: "ada".into(),
+            ..v1::SetGradeRequest::default()
+        };
+        class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(set)).unwrap();
+        let post = v1::PostGradesRequest { course, assignment, ..v1::PostGradesRequest::default() };
+        class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+        class.world.now_ms += 1;
+    }
+    assert_eq!(latest(&class), "hw2");
+    grade(&mut class, 8, 1);
+    assert_eq!(latest(&class), "hw1");
+}

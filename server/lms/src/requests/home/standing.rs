@@ -43,8 +43,8 @@ pub(super) struct Standing {
     pub current_score: i64,
     pub current_possible: i64,
     pub current_percent: Option<i64>,
-    /// The latest posted grades.
-    pub grades: Vec<v1::HomeGrade>,
+    /// The latest posted grades, each with the time of its posting or its last change, whichever is later.
+    pub grades: Vec<(i64, v1::HomeGrade)>,
     /// The work that was due when the standing was calculated. As time passes, work only leaves this list.
     pub due: Vec<due::Candidate>,
     pub announcements: Unread,
@@ -61,7 +61,7 @@ impl Memo for Standing {
             messages.map(|message| size_of::<M>() + message.encoded_len()).sum()
         }
         size_of::<Self>()
-            + bytes(self.grades.iter())
+            + bytes(self.grades.iter().map(|(_, grade)| grade))
             + bytes(self.due.iter().map(|due| &due.assignment))
             + bytes(self.announcements.newest.iter().chain(&self.notifications.newest))
     }
@@ -98,17 +98,18 @@ impl Standing {
         for assignment in assignments {
             let posted = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
             let score = posted.as_ref().map(grade::score);
-            grades.extend(posted.map(|posted| v1::HomeGrade {
-                score: grade::score(&posted),
-                posted_at_ms: posted.posted_at_ms.unwrap_or(posted.graded_at_ms),
-                ..home_grade(access, &assignment)
+            grades.extend(posted.map(|posted| {
+                let posted_at_ms = posted.posted_at_ms.unwrap_or(posted.graded_at_ms);
+                let row =
+                    v1::HomeGrade { score: grade::score(&posted), posted_at_ms, ..home_grade(access, &assignment) };
+                (posted_at_ms.max(posted.graded_at_ms), row)
             }));
             if is_running {
                 let has_pending_late_work = late_work.contains(&assignment.assignment_id);
                 due.extend(due::Candidate::read(view, access, assignment, score, has_pending_late_work)?);
             }
         }
-        grades.sort_by_key(|grade| Reverse(grade.posted_at_ms));
+        grades.sort_by_key(|(changed_at_ms, _)| Reverse(*changed_at_ms));
         grades.truncate(MAX_GRADES);
         due.shrink_to_fit();
         Ok(Self {
