@@ -379,10 +379,34 @@ impl Live {
     /// `(node, degraded, description)`. Degraded members come first, since they need attention.
     pub fn pending_changes(&self) -> Vec<(u64, bool, &str)> {
         let members = self.cluster.membership.iter().flat_map(|membership| &membership.members);
-        let pending = members.filter(|member| !member.next.is_empty());
-        let mut next: Vec<_> = pending.map(|member| (member.node_id, member.degraded, member.next.as_str())).collect();
+        let mut next: Vec<_> =
+            members.map(|member| (member.node_id, member.degraded, self.next_step(member))).collect();
+        next.retain(|(.., description)| !description.is_empty());
         next.sort_by_key(|(number, degraded, _)| (!degraded, *number));
         next
+    }
+
+    /// Describes what happens next to a member. For a drained node, this says whether it can be switched off.
+    pub fn next_step<'a>(&self, member: &'a v1::Member) -> &'a str {
+        let cluster = &self.cluster;
+        let Some((leader, membership)) = cluster.leader.zip(cluster.membership.as_ref()) else { return &member.next };
+        let is_voter = |it: &v1::Member| it.standing() == v1::MemberStanding::Voter;
+        let is_drained = member.drained && (is_voter(member) || member.standing() == v1::MemberStanding::Learner);
+        if !is_drained || !cluster.is_replicating(member.node_id) {
+            return &member.next;
+        }
+        let can_lead = |it: &v1::Member| is_voter(it) && !it.drained && cluster.is_replicating(it.node_id);
+        if leader == member.node_id {
+            let has_successor = membership.members.iter().any(can_lead);
+            return if has_successor { "is drained, and waits to hand over the leadership" } else { &member.next };
+        }
+        match cluster.failure_tolerance() {
+            _ if membership.joint => &member.next,
+            _ if !is_voter(member) => "can be switched off; it has no vote",
+            0 => "is drained, but switching it off now would stop submissions",
+            1 => "can be switched off; one more failure would then stop submissions",
+            _ => "can be switched off; submissions would survive one more failure",
+        }
     }
 
     /// Returns the reachable nodes' notices for operators, as `(node, notice)`.

@@ -138,9 +138,9 @@ fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'s
     {
         lines.extend(text::wrapped(&format!("Warning: {notice}"), width, ctx.theme.warn));
     }
-    if let Some(member) = row.member.as_ref().filter(|member| !member.next.is_empty()) {
+    if let Some(member) = row.member.as_ref().filter(|member| !live.next_step(member).is_empty()) {
         let style = if member.degraded { ctx.theme.bad } else { ctx.theme.info };
-        lines.extend(text::wrapped(&next_change_sentence(&text::clean(&member.next)), width, style));
+        lines.extend(text::wrapped(&next_change_sentence(&text::clean(live.next_step(member))), width, style));
     }
     lines.extend(transfers(&row, ctx));
     lines.push(Line::default());
@@ -165,7 +165,7 @@ fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'s
 fn next_change_sentence(description: &str) -> String {
     let subject = match description.split(' ').next() {
         Some("offline" | "ready") => "It is",
-        Some("is") => "It",
+        Some("is" | "can") => "It",
         _ => "Next: it",
     };
     format!("{subject} {description}")

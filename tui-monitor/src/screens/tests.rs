@@ -319,6 +319,19 @@ fn renders_five_nodes_with_one_drained() {
     assert_snapshots("five", &mut with_cluster(dark(), &[1, 2, 3, 4, 5], &members));
 }
 
+#[test]
+fn drained_node_says_whether_it_can_be_switched_off() {
+    let drained = |index: usize, answering: &[u64]| {
+        let mut members = voters(3);
+        members[index].drained = true;
+        members[index].next = "leads on, because no other healthy voter is to stay".into();
+        with_cluster(dark(), answering, &members)
+    };
+    drained(0, &[1, 2, 3]).assert_shows("node 1 is drained, and waits to hand over the leadership");
+    drained(1, &[1, 2, 3]).assert_shows("node 2 can be switched off; one more failure would then stop");
+    drained(1, &[1, 2]).assert_shows("switching it off now would stop submissions");
+}
+
 /// Opens the monitor as an operator. The cluster has three healthy nodes, and node 3 is selected.
 fn as_operator() -> MonitorHarness {
     let model = Model::new((1..=3).map(address).collect()).with_key_operator(Some("ada".into()));
