@@ -14,6 +14,7 @@ use crate::program::Cx;
 use crate::screens::assignment_form::group_field;
 use crate::screens::attendance::AttendanceScreen;
 use crate::screens::course_form::zone_of;
+use crate::screens::fields::toggle;
 use crate::screens::form::FormScreen;
 
 const PREFIX: &str = "meeting-";
@@ -51,24 +52,28 @@ pub fn open(course: &str, all: &[v1::Assignment], cx: &mut Cx<'_>) {
         return cx.push(AttendanceScreen::new(hw));
     }
     let defaults = request.settings.clone().unwrap_or_default();
+    let counts = defaults.points_possible > 0 && all.iter().any(|it| it.slug.starts_with(PREFIX));
     let form = Form::new([
         Field::text("title", "Title").required().value(&defaults.title),
+        toggle("counts", "Counts for the grade", counts).hint("if not, it is only a record, with 0 points"),
         Field::points("points", "Points")
             .required()
             .hint("for being there")
-            .value(&text::points(defaults.points_possible)),
-        group_field(&defaults.group, cx.model, course),
+            .value(&text::points(if counts { defaults.points_possible } else { POINT }))
+            .shown_if(|form| form.toggle("counts")),
+        group_field(&defaults.group, cx.model, course).shown_if(|form| form.toggle("counts")),
     ]);
     let screen = FormScreen::new("Today's meeting", "the new meeting", form, move |form| {
+        let counts = form.toggle("counts");
         let settings = v1::AssignmentSettings {
             title: form.text("title"),
-            points_possible: form.points("points").unwrap_or(0),
-            group: form.text("group"),
+            points_possible: form.points("points").filter(|_| counts).unwrap_or(0),
+            group: if counts { form.text("group") } else { String::new() },
             ..defaults.clone()
         };
         Ok(Change::CreateAssignment(v1::CreateAssignmentRequest { settings: Some(settings), ..request.clone() }).into())
     });
-    let note = "Save to take attendance. The meeting is for all sections, and gets a column in the gradebook.";
+    let note = "Save to take attendance. The meeting is for all sections, and gets a column in the gradebook. Each student sees their own mark at once.";
     cx.push(screen.note(note).on_success(move |_, cx| cx.push(AttendanceScreen::new(hw.clone()))));
 }
 

@@ -18,7 +18,7 @@ use crate::screens::groups::Groups;
 use crate::screens::join_codes::JoinCodes;
 use crate::screens::late_rules::LateRuleList;
 use crate::screens::listing::screen_of;
-use crate::screens::live_quiz::LiveQuizScreen;
+use crate::screens::live_quiz::{self, LiveQuizScreen};
 use crate::screens::overrides::Overrides;
 use crate::screens::quiz::QuizScreen;
 use crate::screens::regrades::Regrades;
@@ -188,6 +188,13 @@ pub const TASKS: &[Task<Instructor>] = &[
         .opens(curve),
     Task::new("Watch a running quiz", QUIZ, "quiz live {}", "proctor monitor exam add time reopen")
         .opens(|it, cx| cx.push(LiveQuizScreen::new(hw(it)))),
+    Task::new(
+        "Tell students during a quiz",
+        QUIZ,
+        "announcement create COURSE --title TEXT --body TEXT",
+        "announce message correction running exam writing",
+    )
+    .opens(|it, cx| cx.push(live_quiz::announcement_form(&hw(it), None, cx.model))),
     Task::new(
         "Show quiz results",
         QUIZ,

@@ -116,35 +116,40 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     for caveat in caveats(&total) {
         lines.push(0, LineKind::Plain, caveat);
     }
-    for (row, is_next) in [(&explanation.reached, false), (&explanation.next, true)] {
-        let Some(row) = row.as_ref().filter(|row| !row.conditions.is_empty()) else { continue };
-        let label = text::clean(&row.label);
-        lines.heading(if is_next { format!("Needed for {label}") } else { format!("Conditions for {label}") });
-        for it in &row.conditions {
-            lines.push(2, LineKind::Condition(it.state()), format!("{:8}{}", state(it), condition(it)));
-        }
-    }
+    lines.conditions(explanation, |_| true);
     if is_open {
-        lines.heading("Open work".into());
-        let (listed, rest) = explanation.open.split_at(explanation.open.len().min(MAX_LISTED));
-        let more = if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
-        lines.push(2, LineKind::Plain, format!("{}{more}", text::clean(&listed.join(", "))));
-        if let Some(outlook) = outlook(&explanation.outlook) {
-            lines.push(2, LineKind::Plain, outlook);
-            if !explanation.late.is_empty() {
-                let late = text::clean(&explanation.late.join(", "));
-                lines.push(2, LineKind::Plain, format!("This includes the late deductions so far for {late}."));
-            }
-        }
+        lines.open_work(explanation, outlook(&explanation.outlook));
     }
-    if !explanation.columns.is_empty() {
-        lines.heading("Calculated columns".into());
-        explanation.columns.iter().for_each(|column| lines.column(column));
+    lines.columns("Calculated columns", &explanation.columns);
+    lines.groups("Groups", &explanation.groups, true);
+    lines.0
+}
+
+/// Explains a course grade while the course is running. It leads with the current grade, and leaves out the letters and
+/// percentages that count future work as 0.
+pub fn explain_during_term(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
+    let total = explanation.total.clone().unwrap_or_default();
+    let is_settled = explanation.open.is_empty() || explanation.completed || contract::is_set_by_hand(&total);
+    if is_settled || !total.problem.is_empty() {
+        return explain(explanation);
     }
-    if !explanation.groups.is_empty() {
-        lines.heading("Groups".into());
-        explanation.groups.iter().for_each(|group| lines.group(group));
+    let mut lines = Lines::default();
+    if total.current.is_some() || !total.current_level.is_empty() {
+        lines.heading(format!("Current grade: {}", current_grade(&total)));
+        lines.push(0, LineKind::Plain, "It counts graded work only. Open work doesn't lower it.".into());
+    } else {
+        lines.heading("No current grade yet".into());
+        lines.push(0, LineKind::Plain, "It depends on work that has no score yet.".into());
     }
+    for caveat in caveats(&total) {
+        lines.push(0, LineKind::Plain, caveat);
+    }
+    // The outlook already says which total gives which grade.
+    lines.conditions(explanation, |it| it.subject != "total");
+    let best_first: Vec<_> = explanation.outlook.iter().rev().cloned().collect();
+    lines.open_work(explanation, outlook(&best_first));
+    lines.columns("Calculated columns, with open work as 0", &explanation.columns);
+    lines.groups("Points so far", &explanation.groups, false);
     lines.0
 }
 
@@ -169,6 +174,48 @@ impl Lines {
         self.push(0, LineKind::Heading, text);
     }
 
+    fn conditions(&mut self, explanation: &v1::ExplainCourseGradeResponse, keep: fn(&v1::ExplainedCondition) -> bool) {
+        for (row, is_next) in [(&explanation.reached, false), (&explanation.next, true)] {
+            let Some(row) = row.as_ref().filter(|row| row.conditions.iter().any(keep)) else { continue };
+            let label = text::clean(&row.label);
+            self.heading(if is_next { format!("Needed for {label}") } else { format!("Conditions for {label}") });
+            for it in &row.conditions {
+                self.push(2, LineKind::Condition(it.state()), format!("{:8}{}", state(it), condition(it)));
+            }
+        }
+    }
+
+    fn open_work(&mut self, explanation: &v1::ExplainCourseGradeResponse, outlook: Option<String>) {
+        self.heading("Open work".into());
+        let (listed, rest) = explanation.open.split_at(explanation.open.len().min(MAX_LISTED));
+        let more = if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
+        self.push(2, LineKind::Plain, format!("{}{more}", text::clean(&listed.join(", "))));
+        let Some(outlook) = outlook else { return };
+        self.push(2, LineKind::Plain, outlook);
+        if !explanation.late.is_empty() {
+            let late = text::clean(&explanation.late.join(", "));
+            self.push(2, LineKind::Plain, format!("This includes the late deductions so far for {late}."));
+        }
+    }
+
+    fn columns(&mut self, heading: &str, columns: &[v1::ExplainedColumn]) {
+        if !columns.is_empty() {
+            self.heading(heading.into());
+        }
+        for column in columns {
+            self.column(column);
+        }
+    }
+
+    fn groups(&mut self, heading: &str, groups: &[v1::ExplainedGroup], is_final: bool) {
+        if !groups.is_empty() {
+            self.heading(heading.into());
+        }
+        for group in groups {
+            self.group(group, is_final);
+        }
+    }
+
     fn column(&mut self, column: &v1::ExplainedColumn) {
         let item = |item: &v1::CalculatedValue| match item.value {
             Some(value) if column.is_condition => if value == 0 { "no" } else { "yes" }.to_owned(),
@@ -181,7 +228,7 @@ impl Lines {
         column.notes.iter().for_each(|note| self.push(4, LineKind::Plain, text::clean(note)));
     }
 
-    fn group(&mut self, group: &v1::ExplainedGroup) {
+    fn group(&mut self, group: &v1::ExplainedGroup, is_final: bool) {
         let name = if group.name.is_empty() { "In no group".into() } else { text::clean(&group.name) };
         let percent = Percent::of(group.score, group.possible).map(|it| format!(" ({})", format::percent(Some(it.0))));
         let weight = match (group.weight, group.bonus) {
@@ -191,7 +238,12 @@ impl Lines {
             (weight, false) => format!(", weight {}", format::percent(Some(weight.into()))),
         };
         let (score, possible) = (text::points(group.score), text::points(group.possible));
-        self.push(2, LineKind::Plain, format!("{name}: {score} of {possible}{}{weight}", percent.unwrap_or_default()));
+        let points = if is_final {
+            format!("{score} of {possible}{}", percent.unwrap_or_default())
+        } else {
+            format!("{score} earned; graded and open work together are worth {possible}")
+        };
+        self.push(2, LineKind::Plain, format!("{name}: {points}{weight}"));
         for (label, slugs) in [("Dropped", &group.dropped), ("Excused", &group.excused)] {
             if !slugs.is_empty() {
                 self.push(4, LineKind::Plain, format!("{label}: {}.", text::clean(&slugs.join(", "))));

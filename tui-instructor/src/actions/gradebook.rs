@@ -31,8 +31,8 @@ pub const STATISTICS: Action = Action::new(
 pub const OVERRIDE: Action = Action::new(
     "override",
     &["o"],
-    "extension",
-    "Give the selected students an extension: other dates, more attempts or more quiz time.",
+    "extend, excuse",
+    "Give the selected students other dates, more attempts or more quiz time, or excuse one.",
 )
 .in_bar();
 /// Sets the selected student's final grade manually.

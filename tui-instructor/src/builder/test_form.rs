@@ -1,12 +1,14 @@
 //! The form for one input/output test.
 
 use lectern_cli::format::points;
+use lectern_proto::v1::CheckScores;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::blueprint::Blueprint;
 use super::io_tests::IoTest;
 use super::slots::text_field;
+use crate::effects::Change;
 use crate::screens::fields::toggle;
 use crate::screens::form::{FieldError, FormScreen};
 
@@ -28,12 +30,18 @@ pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
         if blueprint.io_tests().iter().enumerate().any(|(at, other)| Some(at) != index && other.name() == test.name()) {
             return refuse("name", "Another test has this name.");
         }
-        Ok(blueprint
-            .change_tests(|tests| match index {
-                Some(at) => tests[at] = test,
-                None => tests.push(test),
-            })
-            .into())
+        let mut change = blueprint.change_tests(|tests| match index {
+            Some(at) => tests[at] = test,
+            None => tests.push(test),
+        });
+        if let Change::WriteTests { request, .. } = &mut change
+            && let Some(settings) = request.settings.as_mut().filter(|it| it.scores() == CheckScores::Grade)
+            && blueprint.checker.is_none()
+            && !form.toggle("grades")
+        {
+            settings.set_scores(CheckScores::Shown);
+        }
+        Ok(change.into())
     })
     .warning(has_work.then(|| "Work that was already tested keeps its result until you rerun the tests.".into()))
     .on_success(|_, cx| cx.toast(Tone::Good, "Test saved."))
@@ -53,6 +61,7 @@ fn template(blueprint: &Blueprint) -> IoTest {
 fn fields(blueprint: &Blueprint, test: &IoTest) -> Form {
     let criteria = blueprint.rubric.criteria.iter().map(|it| (it.key.as_str(), it.title.as_str()));
     let has_rubric = !blueprint.rubric.criteria.is_empty();
+    let is_first = blueprint.checker.is_none();
     Form::new([
         Field::text("name", "Name").required().value(&test.name()),
         text_field("run", "Command", &test.get("run")).required().hint("such as: python3 sum.py"),
@@ -64,6 +73,9 @@ fn fields(blueprint: &Blueprint, test: &IoTest) -> Form {
         Field::choice("criterion", "Fills criterion", [("", "none")].into_iter().chain(criteria))
             .value(&test.criterion)
             .shown_if(move |_| has_rubric),
+        toggle("grades", "Tests give the grade", true)
+            .hint("if not, students see the results and you grade")
+            .shown_if(move |form| is_first && form.text("criterion").is_empty()),
         toggle("public", "Public", test.is_public).hint("students can run it before they submit"),
         text_field("setup", "Build command", &test.get("setup")).hint("runs first, such as: cc -o sum sum.c"),
     ])

@@ -71,6 +71,9 @@ pub enum GradebookCommand {
         /// The output file, .csv or .xlsx; by default standard output.
         #[arg(long, short)]
         output: Option<PathBuf>,
+        /// The registrar's list, with ids for students whose accounts have none. It matches by username or e-mail.
+        #[arg(long, value_name = "FILE")]
+        ids: Option<PathBuf>,
         /// Leave out students without a SIS id.
         #[arg(long)]
         without_others: bool,

@@ -12,7 +12,7 @@ use lectern_proto::v1;
 use serde_json::json;
 
 use super::table_file::{self, Export};
-use super::{fill, final_grades};
+use super::{fill, final_grades, registrar_file};
 use crate::cli::GradebookCommand;
 
 pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
@@ -35,11 +35,14 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
             final_grades::warn(&course, session).await?;
             write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
         }
-        GradebookCommand::Registrar { course, output, without_others, force } => {
+        GradebookCommand::Registrar { course, output, ids, without_others, force } => {
             let destination = table_file::destination(output.as_deref(), force)?;
             let request = v1::GetFinalGradesRequest { course: course.to_string(), without_others };
             final_grades::wait(&course, session).await?;
-            let csv = session.call(request).await?.csv;
+            let csv = match ids.as_deref() {
+                None => session.call(request).await?.csv,
+                list => registrar_file::build(&request.course, list, without_others, session).await?.csv,
+            };
             final_grades::warn(&course, session).await?;
             write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
         }

@@ -42,6 +42,7 @@ pub mod proctoring;
 pub mod quiz;
 mod receipt;
 pub mod registrar;
+pub mod registrar_file;
 mod regrade;
 mod retention;
 mod roster;

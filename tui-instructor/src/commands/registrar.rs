@@ -467,6 +467,14 @@ async fn build_request(
     .await?;
     let covers_whole_file = rows.len() == roster.enrollments.len();
     let mut rows: Vec<Enrollment> = rows.into_iter().cloned().collect();
+    let known = match_by_email(&mut rows, &roster.people.people, &members);
+    notes.extend(known.iter().map(|person| {
+        let message = format!(
+            "is in {slug} already as {}, and is not added again. The id is not stored: name this list when you export the final grades",
+            person.email
+        );
+        Note { file: slug.into(), subject: person.name.clone(), message, ..Note::default() }
+    }));
     fill_missing_roles(&mut rows, &members);
     notes.extend(renamed_notes(&roster.people.people, &members, slug));
     let named: BTreeSet<String> =
@@ -491,6 +499,9 @@ async fn build_request(
     }
     let students = rows.iter().filter(|row| row.role == Some(Role::Student)).map(|row| row.line).collect();
     let is_named = |person: &Person| {
+        if known.contains(&person) {
+            return false;
+        }
         covers_whole_file
             || [&person.user_id, &person.login]
                 .iter()
@@ -505,6 +516,28 @@ async fn build_request(
         ..Default::default()
     };
     Ok((request, students))
+}
+
+/// Finds the people who joined from a list without usernames, so that their e-mail address is their username. Points
+/// their rows at that account, since the file's username would enrol them a second time.
+fn match_by_email<'a>(rows: &mut [Enrollment], people: &'a [Person], members: &[v1::Enrollment]) -> Vec<&'a Person> {
+    let usernames: BTreeSet<String> = members.iter().map(username).collect();
+    let (with_id, without_id): (Vec<_>, Vec<_>) = members.iter().partition(|it| !it.sis_user_id.is_empty());
+    let ids: BTreeSet<&str> = with_id.into_iter().map(|it| &*it.sis_user_id).collect();
+    let without_id: BTreeSet<String> = without_id.into_iter().map(username).collect();
+    let is_new = |it: &&Person| !usernames.contains(&it.login.to_lowercase()) && !ids.contains(&*it.user_id);
+    let known: Vec<&Person> =
+        people.iter().filter(is_new).filter(|it| without_id.contains(&it.email.to_lowercase())).collect();
+    for row in rows {
+        let is_theirs = |it: &&&Person| match &*row.user_id {
+            "" => it.login.eq_ignore_ascii_case(&row.login),
+            id => it.user_id == id,
+        };
+        if let Some(person) = known.iter().find(is_theirs) {
+            (row.user_id, row.login) = (String::new(), person.email.to_lowercase());
+        }
+    }
+    known
 }
 
 /// Returns notes about members whose name or username differs in the files. An import never changes accounts, since
@@ -659,6 +692,15 @@ mod tests {
         let (_, notes) =
             group_by_course(&self::roster("course_id,user_id,role\nx,s3,student\n", ""), &options, &courses);
         assert!(notes[0].message.contains("course edit cs101 --sis-id \"x\""), "{notes:?}");
+    }
+
+    #[test]
+    fn member_known_by_email_is_not_enrolled_twice() {
+        let person = Some(v1::PersonRef { username: "ada@x.org".into(), ..v1::PersonRef::default() });
+        let mut list = roster("user_id,login_id,full_name,email\ns1,ada,Ada,Ada@x.org\ns2,bob,Bob,bob@x.org\n", "");
+        let members = [v1::Enrollment { person, ..v1::Enrollment::default() }];
+        assert_eq!(match_by_email(&mut list.enrollments, &list.people.people, &members).len(), 1);
+        assert_eq!(list.enrollments.iter().map(Enrollment::identifier).collect::<Vec<_>>(), ["ada@x.org", "s2"]);
     }
 
     #[test]

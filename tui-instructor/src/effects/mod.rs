@@ -197,6 +197,17 @@ pub enum ImportFiles {
         /// The file to create.
         path: PathBuf,
     },
+    /// The registrar's file of final grades, if some accounts have no SIS id. It changes nothing on the server.
+    Registrar {
+        /// The course.
+        course: String,
+        /// The registrar's list with the missing ids.
+        list: Option<PathBuf>,
+        /// Whether to leave out students who still have no id.
+        without_others: bool,
+        /// The file to create.
+        path: PathBuf,
+    },
     /// A course copy. It needs no file, but is previewed like an import.
     Copy(CopyOptions),
     /// A bulk grade change, defined either by a file or by the request alone.
@@ -389,7 +400,9 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
             let succeeded = grade_drafts::replace(grade_drafts::path(session, &username, &hw), before, drafts).await;
             Message::Kept(hw, succeeded)
         }
-        Effect::WriteFile { path, bytes } => Message::Written(private_files::write(&path, &bytes).map(|()| path)),
+        Effect::WriteFile { path, bytes } => {
+            Message::Written(private_files::write(&path, &bytes).map(|()| std::path::absolute(&path).unwrap_or(path)))
+        }
         Effect::Pause => {
             tokio::time::sleep(PAUSE_DURATION).await;
             Message::Paused

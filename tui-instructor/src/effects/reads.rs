@@ -22,8 +22,10 @@ use crate::commands::grade::EXCUSED_NOTE;
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
 use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
+use crate::commands::registrar_file::{self, RegistrarFile};
 use crate::commands::similar::{self, CompareOptions, Comparison, PairDetails};
 use crate::commands::student::{self, StudentReport};
+use crate::commands::table_file::Export;
 use crate::commands::whole_course;
 use crate::diff::{self, Base, Diff};
 use crate::end_of_term::{self, Report};
@@ -501,12 +503,12 @@ reads! {
         };
         list_all(session, request, reply).await?
     }
-    /// Final grades of a course for the registrar, as the bytes of a CSV file, and a warning of unfinished work.
-    FinalGrades(course: String) => (Vec<u8>, Option<String>) {
+    /// Final grades of a course for the registrar, and a warning of unfinished work.
+    FinalGrades(course: String) => (v1::GetFinalGradesResponse, Option<String>) {
         check_auth(end_of_term::wait_for_recalculation(&course, session, || {}).await, reply).await?;
-        let request = v1::GetFinalGradesRequest { course: course.clone(), without_others: false };
-        let csv = call(session, request, reply).await?.csv;
-        (csv, check_auth(end_of_term::fetch(&course, session).await, reply).await?.summary(" "))
+        let request = v1::GetFinalGradesRequest { course: course.clone(), without_others: true };
+        let exported = call(session, request, reply).await?;
+        (exported, check_auth(end_of_term::fetch(&course, session).await, reply).await?.summary(" "))
     }
     /// The explanations of a student's scores in a course.
     Scores(course: String, user: String) of user: String => Vec<v1::ScoreExplanation> {
@@ -627,6 +629,12 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
             let filled = fill::fill((&course, &assignment), &like, &path, session).await;
             Ok(filled_preview(check_auth(filled, reply).await?, path))
         }
+        ImportFiles::Registrar { course, list, without_others, path } => {
+            let file = registrar_file::build(&course, list.as_deref(), without_others, session).await;
+            let file = check_auth(file, reply).await?;
+            let bytes = check_auth(Export::FinalGrades.encode(&file.csv, &path), reply).await?;
+            Ok(registrar_preview(file, path, bytes))
+        }
         ImportFiles::Copy(wanted) => {
             let (assignments, rows) = check_auth(whole_course::preview_copy(&wanted, session).await, reply).await?;
             let counts = vec![(u32::try_from(assignments).unwrap_or(u32::MAX), "assignments")];
@@ -676,6 +684,18 @@ fn filled_preview(FilledExport { bytes, scores, notes }: FilledExport, path: Pat
     let row = v1::ImportRow { action: v1::ImportAction::Create.into(), subject, message, line: 0 };
     let counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
     Preview { change: Change::SaveFile { path, bytes }, rows: with_notes(vec![row], &notes), counts }
+}
+
+fn registrar_preview(file: RegistrarFile, path: PathBuf, bytes: Vec<u8>) -> Preview {
+    let row = |(subject, id): (String, Option<String>)| {
+        let (action, message) = match id {
+            Some(id) => (v1::ImportAction::Create, format!("is in the file as {id}")),
+            None => (v1::ImportAction::Unspecified, "has no id".into()),
+        };
+        v1::ImportRow { action: action.into(), subject, message, line: 0 }
+    };
+    let (rows, counts) = (file.others.into_iter().map(row).collect(), vec![(file.students, "students in the file")]);
+    Preview { change: Change::SaveFile { path, bytes }, rows, counts }
 }
 
 /// Appends the notes from parsing an import file to a preview's rows.

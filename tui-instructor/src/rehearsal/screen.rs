@@ -10,7 +10,7 @@ use lectern_tui_kit::quiz::question_view::QuestionView;
 use lectern_tui_kit::quiz::{essay, is_answered, is_complete, is_typed, pick_option};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
@@ -77,6 +77,24 @@ impl RehearsalScreen {
         question.answer.replace(answer) != question.answer
     }
 
+    /// Scores the trial, after a question if some answers are missing.
+    fn ask_to_finish(&mut self, cx: &mut Cx<'_>) {
+        let open = self.attempt.questions.iter().filter(|it| !is_answered(it.answer.as_ref())).count();
+        if open == 0 {
+            return self.finish();
+        }
+        cx.confirm(Confirm {
+            question: "Submit the trial?".into(),
+            consequence: format!("{} not answered.", text::count(open as u64, "question")),
+            yes: "submit".into(),
+        });
+    }
+
+    fn finish(&mut self) {
+        self.attempt.finish();
+        self.go_to(0);
+    }
+
     fn header(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let questions = &self.attempt.questions;
         let mut facts = vec![
@@ -118,7 +136,7 @@ impl Screen<Instructor> for RehearsalScreen {
         self.go_to(0);
     }
 
-    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         let Some(question) = self.attempt.questions.get_mut(self.index) else { return false };
         match *action {
             BACK if self.input.is_some() => self.leave_question(),
@@ -139,11 +157,14 @@ impl Screen<Instructor> for RehearsalScreen {
             CLEAR_ANSWER => question.answer = None,
             FINISH => {
                 self.leave_question();
-                self.attempt.finish();
-                self.go_to(0);
+                self.ask_to_finish(cx);
             }
             _ => {
                 return match OPTIONS.iter().position(|option| option == action) {
+                    Some(option) if is_typed(question) => {
+                        self.go_to(self.index);
+                        self.input.as_mut().map(|field| field.paste(&(option + 1).to_string())).is_some()
+                    }
                     Some(option) => self.pick(option),
                     None => self.input.as_mut().is_some_and(|field| field.act(action)),
                 };
@@ -166,6 +187,10 @@ impl Screen<Instructor> for RehearsalScreen {
             Outcome::Chosen | Outcome::Left => self.leave_question(),
             Outcome::Changed | Outcome::Ignored => {}
         }
+    }
+
+    fn confirmed(&mut self, _request: RequestId, _cx: &mut Cx<'_>) {
+        self.finish();
     }
 
     fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}

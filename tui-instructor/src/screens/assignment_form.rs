@@ -203,7 +203,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
         Field::date("lock", "Closes").date_value(settings.lock_at_ms, &zone),
         Field::date("regrades", "Regrades until").date_value(settings.regrades_until_ms, &zone),
         toggle("published", "Published", settings.published)
-            .hint(if is_new { "students see it as soon as you save" } else { "" })
+            .hint(if is_new { "if yes, students see it as soon as you save" } else { "" })
             .shown_if(move |_| !(is_quiz && is_new)),
         toggle("manually", "Post grades manually", settings.post_manually),
         toggle("anonymous", "Anonymous grading", settings.anonymous_grading),

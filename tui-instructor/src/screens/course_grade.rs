@@ -91,7 +91,7 @@ impl Screen<Instructor> for CourseGradeScreen {
         let inner = canvas.pane(area, &format!("{}, {basis}", self.name), true);
         let area = placeholders::draw_load_state(self.explanation.remote(), "the course grade", inner, canvas);
         if let (Some(area), Some(explanation)) = (area, self.explanation.value()) {
-            course_grade::view(explanation, &self.scroll, area, canvas);
+            course_grade::view(explanation, self.request.posted_only, &self.scroll, area, canvas);
         }
     }
 }

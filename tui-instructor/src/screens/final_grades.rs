@@ -9,22 +9,27 @@ use lectern_tui_kit::program::{Change as Changed, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::{files, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::detail::DetailScreen;
+use super::form::{FieldError, FormAction, FormScreen};
+use super::import::one_path;
 use super::section_filter::SectionFilter;
 use super::{final_grade, form};
 use crate::actions::{self, EXPORT_FINAL_GRADES, POST_ALL, SET_FINAL_GRADE, WARNINGS};
 use crate::commands::table_file::Export;
-use crate::effects::{Change, Effect, Made, Message, Read};
+use crate::effects::{Change, Effect, ImportFiles, Made, Message, Read};
 use crate::end_of_term::{Report, Student};
 use crate::model::{Model, names};
 use crate::program::{Cx, Instructor};
+
+const UNFINISHED: &str = "Some grades are not final yet. Press T in the gradebook to see why.";
 
 /// Lists a course's final grades below the warnings about unfinished work.
 pub struct FinalGradesScreen {
@@ -64,18 +69,45 @@ impl FinalGradesScreen {
 }
 
 /// Opens a form for saving the exported final grades to a file. Shows the error instead if the export failed.
-pub fn save(course: &str, result: Result<(Vec<u8>, Option<String>), Failure>, cx: &mut Cx<'_>) {
+pub fn save(course: &str, result: Result<(v1::GetFinalGradesResponse, Option<String>), Failure>, cx: &mut Cx<'_>) {
     match result {
-        Ok((bytes, warning)) => {
-            cx.push(
-                form::save_as("Save the final grades", &format!("final-{course}.csv"), Export::FinalGrades, bytes)
-                    .warning(warning),
-            );
+        Ok((exported, warning)) if exported.others > 0 => {
+            cx.push(missing_ids_form(course, exported.others).warning(warning.map(|_| UNFINISHED.into())));
+        }
+        Ok((exported, warning)) => {
+            let name = format!("final-{course}.csv");
+            cx.push(form::save_as("Save the final grades", &name, Export::FinalGrades, exported.csv).warning(warning));
         }
         Err(failure) if failure.transient => cx.toast(Tone::Bad, failure.sentence()),
         // A refusal lists students, and ends with what to do. A toast would cut that off.
         Err(failure) => cx.push(DetailScreen::new("No file for the registrar yet", Vec::new(), failure.sentence())),
     }
+}
+
+/// Builds the form that exports the final grades although `missing` students have no SIS id.
+fn missing_ids_form(course: &str, missing: u32) -> FormScreen {
+    let fields = Form::new([
+        Field::paths("list", "Ids from").hint("the registrar's list, with user_id and email or login_id"),
+        Field::toggle("without", "Leave out the rest").hint("students who still have no id"),
+        Field::text("path", "Save as")
+            .value(&format!("final-{course}.csv"))
+            .required()
+            .hint("a new .csv or .xlsx file"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new("Save the final grades", "this", fields, move |form| {
+        let list = if form.text("list").is_empty() { None } else { Some(one_path(form, "list")?) };
+        let (without_others, path) = (form.toggle("without"), files::expand_tilde(form.text("path").as_ref()));
+        if list.is_none() && !without_others {
+            return Err(FieldError { field: "list", message: "Name a list, or leave the students out.".into() });
+        }
+        Ok(FormAction::Preview(ImportFiles::Registrar { course: course.clone(), list, without_others, path }))
+    })
+    .file_fields(&["list"])
+    .note(format!(
+        "The registrar's id is missing for {}. The ids go only into this file.",
+        text::count(missing, "student")
+    ))
 }
 
 impl Screen<Instructor> for FinalGradesScreen {

@@ -409,12 +409,10 @@ impl Screen<Instructor> for GradebookSection {
                 self.exporting = None;
                 match result {
                     Ok(bytes) => {
-                        cx.push(form::save_as(
-                            "Save the gradebook",
-                            &format!("gradebook-{}.csv", self.course),
-                            Export::Gradebook,
-                            bytes,
-                        ));
+                        let name = format!("gradebook-{}.csv", self.course);
+                        let warning = "Final Score and Final Grade count future work as 0. Use Current Score.";
+                        let warning = self.grid.rows().iter().any(|row| !row.is_final).then(|| warning.into());
+                        cx.push(form::save_as("Save the gradebook", &name, Export::Gradebook, bytes).warning(warning));
                     }
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
                 }

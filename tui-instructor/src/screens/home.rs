@@ -311,7 +311,10 @@ impl Screen<Instructor> for HomeScreen {
         match *action {
             OPEN => self.open_selected(cx),
             NEXT_PANEL => self.focus_on(self.focus as usize + 1, cx),
-            THREADS => self.open(Section::Threads, cx),
+            THREADS => match self.selected_course().filter(|course| course.open_threads > 0) {
+                Some(course) => cx.push(CourseScreen::open_threads(&course.slug)),
+                None => self.open(Section::Threads, cx),
+            },
             REQUESTS => self.open(Section::Requests, cx),
             REGRADES => {
                 if let Some(course) = self.course_for_regrades() {

@@ -253,10 +253,13 @@ impl Screen<Instructor> for PreviewScreen {
             canvas.lines(head, wrapped.into_iter().map(|part| Line::styled(part, style)));
         }
         let below = Rect { y: inner.y + rows + 1, height: inner.height.saturating_sub(rows + 1), ..inner };
-        // The table cuts a long result, and a refusal ends with what to do.
-        let refusal = self.table.selected().filter(|row| row.action() == v1::ImportAction::Refused);
-        let reason = refusal.map(|row| text::clean(&row.message)).unwrap_or_default();
-        let reason_rows = if self.refused > 0 { REASON_ROWS.min(below.height / 3) } else { 0 };
+        // The table cuts a long result, and a refusal or a note ends with what to do.
+        let is_repeated = |row: &&v1::ImportRow| {
+            row.action() == v1::ImportAction::Refused || row.message.len() > usize::from(below.width / 2)
+        };
+        let reason = self.table.selected().filter(is_repeated).map(|row| text::clean(&row.message)).unwrap_or_default();
+        let reason_rows =
+            if self.preview.rows.iter().any(|row| is_repeated(&row)) { REASON_ROWS.min(below.height / 3) } else { 0 };
         let [table, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(reason_rows)]).areas(below);
         self.table.view(table, canvas, true);
         canvas.lines(footer, text::wrapped(&reason, footer.width, theme.warn));

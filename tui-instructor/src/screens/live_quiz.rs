@@ -7,7 +7,6 @@ use lectern_tui_kit::program::{Change as Changed, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Screen, Tone};
-use lectern_tui_kit::shared::discussion::WriteScreen;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -123,7 +122,7 @@ impl Screen<Instructor> for LiveQuizScreen {
                 cx.push(reopen_form(&self.hw, self.selection(false), sees_results));
             }
             REOPEN_ALL => cx.push(reopen_form(&self.hw, self.selection(true), self.room().any(|it| it.sees_results))),
-            ANNOUNCE_DURING_QUIZ => cx.push(WriteScreen::announcement(&self.hw.course)),
+            ANNOUNCE_DURING_QUIZ => cx.push(announcement_form(&self.hw, self.section.clone(), cx.model)),
             SECTION_FILTER => self.select_next_section(),
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
@@ -173,6 +172,24 @@ impl Screen<Instructor> for LiveQuizScreen {
         let below = canvas.header(inner, counts);
         self.list.view(below, canvas);
     }
+}
+
+/// Builds the form that sends one line to the students who are taking a quiz. The quiz's title becomes the
+/// announcement's.
+pub fn announcement_form(hw: &AssignmentRef, section: Option<String>, model: &Model) -> FormScreen {
+    let assignments = model.cache.assignments.get(&hw.course).into_iter().flatten();
+    let settings = assignments.filter(|it| it.slug == hw.assignment).find_map(|it| it.settings.as_ref());
+    let title = settings.map_or(&hw.assignment, |it| &it.title).clone();
+    let readers = section.as_ref().map_or_else(|| "the whole course".into(), |name| format!("the section {name}"));
+    let note = format!("Running attempts show it at once. It is an announcement, so {readers} can read it.");
+    let (course, fields) = (hw.course.clone(), Form::new([Field::text("body", "Message").required()]));
+    FormScreen::new(format!("Tell those taking {title}"), "the message", fields, move |form| {
+        let (course, title, sections) = (course.clone(), title.clone(), section.iter().cloned().collect());
+        let request = v1::CreateAnnouncementRequest { course, title, body: form.text("body"), sections };
+        Ok(Change::CreateAnnouncement(request).into())
+    })
+    .note(note)
+    .on_success(|_, cx| cx.toast(Tone::Good, "Sent. Running attempts show it above the question."))
 }
 
 fn add_time_form(hw: &AssignmentRef, (selection, name): (ExamineeSelection, String)) -> FormScreen {

@@ -26,7 +26,7 @@ use super::listing::{Listing, Rows};
 use super::people::has_page;
 use super::words;
 use crate::actions::{self, DELETE};
-use crate::effects::{Change, Effect, Message, Read};
+use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model, names};
 use crate::program::Cx;
 
@@ -182,7 +182,14 @@ pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
     .zone(zone)
     .note("Excused work does not count. Leave everything empty to apply the assignment's own dates.")
     .confirm_if(move |form| earlier_date(form, "due", due).or_else(|| earlier_date(form, "lock", closes)))
-    .on_success(|_, cx| cx.toast(Tone::Good, "Extension saved."))
+    .on_success(|made, cx| match made {
+        Made::SetOverride(v1::SetOverrideResponse { r#override: Some(saved) })
+            if saved.settings.is_some_and(|settings| settings.excused) =>
+        {
+            cx.toast(Tone::Good, format!("Excused: this work doesn't count for {}.", target_label(saved)));
+        }
+        _ => cx.toast(Tone::Good, "Extension saved."),
+    })
 }
 
 /// Builds the field that names a student, and shows who is meant. A name that nobody in `students` has is left to the

@@ -1,5 +1,9 @@
 //! The grading queue, which lists each student's submission and grade for one assignment.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
 use lectern_cli::section::InSection;
 use lectern_cli::submission::attempts_label;
 use lectern_proto::v1;
@@ -18,6 +22,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::checker::CheckerScreen;
+use super::course_form::zone_of;
 use super::graders::Graders;
 use super::grading::{GradingScreen, Preview};
 use super::listing::screen_of;
@@ -41,6 +46,9 @@ const NO_STUDENTS: &str = "This course has no students yet.";
 /// The width of the grading progress bar, in cells.
 const PROGRESS_BAR_WIDTH: usize = 10;
 
+/// The students' own extensions by username. The table's columns share them with the screen.
+type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
+
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
@@ -54,6 +62,7 @@ pub struct QueueScreen {
     /// Whether the pending change hides grades rather than posting them.
     is_hiding: bool,
     extension_loader: ExtensionLoader,
+    extensions: Extensions,
     preview: Preview,
 }
 
@@ -64,8 +73,10 @@ impl QueueScreen {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let course_id = Some(assignment.course_id.clone()).filter(|id| !id.is_empty());
         let username = |row: &v1::SubmissionSummary| words::username(row.submitter.as_ref());
-        let table = Table::new(columns(assignments::is_on_paper(&assignment)), username, NO_STUDENTS)
-            .extra_filter_text(username);
+        let extensions = Extensions::default();
+        let table =
+            Table::new(columns(assignments::is_on_paper(&assignment), Rc::clone(&extensions)), username, NO_STUDENTS)
+                .extra_filter_text(username);
         Self {
             hw,
             course_id,
@@ -77,6 +88,7 @@ impl QueueScreen {
             posting: ConfirmedChange::default(),
             is_hiding: false,
             extension_loader: ExtensionLoader::default(),
+            extensions,
             preview: Preview::default(),
         }
     }
@@ -90,6 +102,13 @@ impl QueueScreen {
     fn load(&mut self, cx: &mut Cx<'_>) {
         self.load_rows(cx);
         self.load_assignment(cx);
+    }
+
+    /// Loads the extensions, unless they would reveal who wrote anonymous work.
+    fn load_extensions(&self, cx: &mut Cx<'_>) {
+        if !self.names_hidden() {
+            cx.request(Effect::Read(Read::Overrides(self.hw.clone())));
+        }
     }
 
     fn load_rows(&mut self, cx: &mut Cx<'_>) {
@@ -238,12 +257,20 @@ impl QueueScreen {
     }
 
     /// Returns the header, which shows the assignment's points, due date and grading progress.
-    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    fn header_lines(&self, model: &Model, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         let settings = self.settings();
         let mut facts = vec![lectern_cli::text::with_points(settings.points_possible)];
         match settings.due_at_ms {
-            Some(due) => facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]),
+            Some(due) => {
+                facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]);
+                // Forms take dates in the course's zone, so show the time that was typed, too.
+                let in_course = RenderContext { zone: zone_of(&self.hw.course, model), ..ctx.clone() };
+                let has_zone = !model.time_zone(&self.hw.course).is_empty() && !in_course.zone.is_unknown();
+                if has_zone && in_course.time(due) != ctx.time(due) {
+                    facts.push(format!("in the course: {}", in_course.time_and_zone(due)));
+                }
+            }
             None => facts.push("no due date".into()),
         }
         facts.push(if settings.published { "published" } else { "not published" }.into());
@@ -363,6 +390,7 @@ impl Screen<Instructor> for QueueScreen {
         self.apply_filters(cx.model);
         self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
         self.load(cx);
+        self.load_extensions(cx);
         // The assignment form needs the course's assignment groups. These groups aren't cached yet if the user came
         // here from the list of work to grade.
         if !cx.model.cache.policies.contains_key(&self.hw.course) {
@@ -373,6 +401,7 @@ impl Screen<Instructor> for QueueScreen {
     fn resumed(&mut self, cx: &mut Cx<'_>) {
         self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
         self.load(cx);
+        self.load_extensions(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -419,7 +448,10 @@ impl Screen<Instructor> for QueueScreen {
                 self.section.select_next(&self.hw.course, cx);
                 self.list.restrict(self.section.restriction(InSection::is_in));
             }
-            REFRESH => self.load(cx),
+            REFRESH => {
+                self.load(cx);
+                self.load_extensions(cx);
+            }
             _ => {
                 let was_used = self.list.act(action);
                 self.preview.select(self.selected_work(), cx);
@@ -470,7 +502,13 @@ impl Screen<Instructor> for QueueScreen {
             }
             Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
             Message::Changed(result) => self.finish_posting(request, result, cx),
-            Message::Overrides(result) => self.extension_loader.finish(request, result, cx),
+            Message::Overrides(result) => {
+                if let Ok(all) = &result {
+                    let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
+                    self.extensions.replace(all.iter().filter_map(own).collect());
+                }
+                self.extension_loader.finish(request, result, cx);
+            }
             _ => {}
         }
     }
@@ -523,12 +561,12 @@ impl Screen<Instructor> for QueueScreen {
         };
         let title = self.section.heading(&title);
         let inner = canvas.pane(area, &words::with_selected(&title, self.list.table().marked().len()), true);
-        let below = canvas.header(inner, self.header_lines(inner.width, canvas.ctx));
+        let below = canvas.header(inner, self.header_lines(model, inner.width, canvas.ctx));
         self.list.view(below, canvas);
     }
 }
 
-fn columns(is_on_paper: bool) -> Vec<Column<v1::SubmissionSummary>> {
+fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::SubmissionSummary>> {
     type Row = v1::SubmissionSummary;
     let mut columns = vec![
         Column::new("student", Width::Fill(2), |row: &Row, ctx| {
@@ -549,11 +587,16 @@ fn columns(is_on_paper: bool) -> Vec<Column<v1::SubmissionSummary>> {
                 let score = |row: &Row| row.grade.as_ref().map(|grade| grade.score);
                 score(a).cmp(&score(b))
             }),
-        Column::new("", Width::Fixed(8), |row: &Row, ctx| {
-            if words::needs_grading(row) {
+        Column::new("", Width::Fixed(8), move |row: &Row, ctx| {
+            let own = extensions.borrow().get(&words::username(row.submitter.as_ref())).copied().unwrap_or_default();
+            if own.excused {
+                Line::styled("excused", ctx.theme.info)
+            } else if words::needs_grading(row) {
                 // Grading has begun if some rubric criteria already have a score.
                 let is_begun = !row.marked.is_empty();
                 Line::styled(if is_begun { "started" } else { "to grade" }, ctx.theme.accent)
+            } else if own.due.is_some() && row.grade.is_none() {
+                Line::styled("extended", ctx.theme.info)
             } else {
                 words::posted(row.grade.as_ref(), ctx)
             }

@@ -126,6 +126,27 @@ fn attendance_creates_its_meeting() {
 }
 
 #[test]
+fn first_meeting_counts_only_on_request() {
+    for (pressed, points) in [("enter M ctrl-s", 0), ("enter M tab space ctrl-s", POINT)] {
+        let (_, fake) = start_and_press(pressed);
+        let [Change::CreateAssignment(request)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
+        assert_eq!(request.settings.as_ref().unwrap().points_possible, points);
+    }
+}
+
+#[test]
+fn digit_starts_a_typed_answer_in_a_trial() {
+    let (mut program, _) = open("quiz1", Part::Task, "");
+    program.keys("t n esc");
+    program.type_text("3.14");
+    program.keys("ctrl-s");
+    program.assert_shows("not answered");
+    program.keys("y n");
+    program.assert_shows("3.14");
+    program.assert_hides("0 of 6 points");
+}
+
+#[test]
 fn random_keys_never_panic() {
     let all: Vec<&str> = "enter esc tab up down right space a e x y t J K G 1 2 ctrl-s ctrl-u".split(' ').collect();
     for seed in 0..24_u8 {
@@ -135,5 +156,16 @@ fn random_keys_never_panic() {
             program.size = (u16::from(byte), u16::from(byte % 31));
             program.screen();
         }
+    }
+}
+
+#[test]
+fn first_test_can_leave_the_grade_to_the_staff() {
+    for (pressed, expected) in [("", v1::CheckScores::Grade), ("tab space", v1::CheckScores::Shown)] {
+        let (mut program, mut fake) = open("hw1", Part::NewTest, "enter");
+        fill(&mut program, &["adds", "./sum", "1 2", "3", "6"]);
+        keys(&mut program, &mut fake, &format!("tab left {pressed} ctrl-s"));
+        let [Change::WriteTests { request, .. }] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
+        assert_eq!(request.settings.as_ref().unwrap().scores(), expected);
     }
 }

@@ -150,5 +150,21 @@ fn announcement_can_be_limited_to_one_section() {
 fn announces_from_running_quiz() {
     let (mut program, mut fake) = open(LiveQuizScreen::new);
     keys(&mut program, &mut fake, "a");
-    program.assert_shows("The whole course sees it.");
+    program.assert_shows("the whole course");
+    program.type_text("Give whole minutes.");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let [Change::CreateAnnouncement(request)] = &fake.changes[..] else { panic!("{}", program.screen()) };
+    assert_eq!((&*request.title, &*request.body), ("lab3", "Give whole minutes."));
+}
+
+#[test]
+fn submissions_show_who_is_excused() {
+    let (mut program, mut fake) = start_and_press("enter");
+    program.keys("enter");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Overrides(Ok(all)) = message {
+            all[0].settings.get_or_insert_default().excused = true;
+        }
+    });
+    program.assert_shows("excused");
 }

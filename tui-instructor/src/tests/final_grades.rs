@@ -1,7 +1,7 @@
 //! Tests of the end-of-term screens, which post grades and set final grades.
 
 use super::{keys, settle_altered, start_and_press};
-use crate::effects::{Change, Message};
+use crate::effects::{Change, Effect, ImportFiles, Message, Read};
 
 #[test]
 fn posting_all_grades_needs_confirmation() {
@@ -52,4 +52,29 @@ fn gradebook_shows_final_grade_once_nothing_is_due() {
 fn long_warnings_can_be_shown_in_full() {
     start_and_press("enter 6 T").0.assert_hides("instead of");
     start_and_press("enter 6 T w").0.assert_shows("instead of");
+}
+
+#[test]
+fn missing_ids_come_from_a_list() {
+    let (mut program, mut fake) = start_and_press("enter 6 T");
+    program.keys("R");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::FinalGrades(Ok((exported, _))) = message {
+            exported.others = 2;
+        }
+    });
+    program.assert_shows("id is missing for 2 students");
+    program.keys("ctrl-s");
+    program.assert_shows("Name a list, or leave the students out.");
+    program.type_text("registrar.csv");
+    program.keys("ctrl-s");
+    assert!(program.effects().any(|effect| matches!(
+        effect,
+        Effect::Read(Read::Preview(ImportFiles::Registrar { list: Some(_), without_others: false, .. }))
+    )));
+}
+
+#[test]
+fn export_warns_that_future_work_counts_as_zero() {
+    start_and_press("enter 6 E").0.assert_shows("count future work as 0");
 }

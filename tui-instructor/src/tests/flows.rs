@@ -627,7 +627,7 @@ fn palette_jumps_to_screen_by_name() {
     program.keys(":");
     program.type_text("home");
     keys(&mut program, &mut fake, "enter");
-    assert!(program.screen().starts_with("home  "), "{}", program.screen());
+    assert!(program.screen().starts_with("Lectern / home  "), "{}", program.screen());
 }
 
 #[test]
@@ -644,7 +644,7 @@ fn unsaved_form_is_kept_when_jumping_with_palette() {
 fn asks_before_extension_shortens_deadline() {
     for (due, is_earlier) in [("+1h", true), ("+3d", false)] {
         let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
-        super::fill(&mut program, &["illness", "", "", due]);
+        super::fill(&mut program, &["illness", "", due]);
         program.assert_shows(if is_earlier { "EARLIER than" } else { "later than" });
         keys(&mut program, &mut fake, "ctrl-s");
         if is_earlier {

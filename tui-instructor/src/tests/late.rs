@@ -56,7 +56,7 @@ fn instructor_can_grant_shorter_extension_than_requested() {
 fn extension_form_accepts_duration_in_words() {
     let (mut program, mut fake) = start_and_press("enter enter o shift-tab");
     program.type_text("ill");
-    program.keys("tab tab");
+    program.keys("tab");
     program.type_text("a week");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::PostponeDates(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };

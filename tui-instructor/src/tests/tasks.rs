@@ -64,3 +64,10 @@ fn every_task_starts_without_saving() {
         assert_eq!(fake.changes, [], "{}", task.title);
     }
 }
+
+#[test]
+fn delete_does_not_offer_the_course_first() {
+    let (mut program, _) = start_and_press(":");
+    program.type_text("delete");
+    program.assert_shows("▸ Delete an assignment");
+}

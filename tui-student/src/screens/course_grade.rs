@@ -76,11 +76,12 @@ impl Screen<Student> for CourseGradeScreen {
         }
     }
 
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Course grade", true);
         let area = placeholders::draw_load_state(self.explanation.remote(), "your course grade", inner, canvas);
         if let (Some(area), Some(explanation)) = (area, self.explanation.value()) {
-            course_grade::view(explanation, &self.scroll, area, canvas);
+            let during_term = !model.has_ended(&self.course, canvas.ctx.now_ms);
+            course_grade::view(explanation, during_term, &self.scroll, area, canvas);
         }
     }
 }

@@ -7,7 +7,7 @@ pub mod attend;
 pub mod chat;
 mod check_poller;
 pub mod course;
-mod course_grade;
+pub mod course_grade;
 mod diagnosis;
 pub mod draft;
 pub mod files;

@@ -1,6 +1,7 @@
 //! The form that asks for an extension.
 
-use lectern_cli::{late_rule, time_request};
+use jiff::Span;
+use lectern_cli::{dates, late_rule, time_request};
 use lectern_grading::late_text::{parse_duration, parse_length};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
@@ -41,8 +42,13 @@ impl MoreTimeScreen {
 
     fn new(assignment: &v1::Assignment) -> Self {
         let hint = if is_pending(assignment) { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
+        let due_ms = assignment.mine.and_then(|mine| mine.due_at_ms);
         let form = Form::new([
-            Field::text("time", "More time").required().hint(hint),
+            Field::text("time", "More time").required().hint(hint).explain(move |typed, ctx| {
+                let seconds = parse_length(typed).ok()?;
+                let span = Span::new().days(seconds / 86_400).seconds(seconds % 86_400);
+                Some(format!("until {}", ctx.time_and_zone(dates::shift(due_ms?, span, &ctx.zone)?)))
+            }),
             Field::text("reason", "Reason").hint("only your instructors can read it"),
         ]);
         Self { assignment: assignment.clone(), form, sending: Mutation::default() }

@@ -320,7 +320,7 @@ fn grades_tab_opens_explanation() {
     }
     settle(&mut harness);
     harness.assert_shows("open    percent(exam) is 0 (at least 40 needed)");
-    harness.assert_shows("0 to 39 % gives F, 40 to 84 % gives B");
+    harness.assert_shows("85 to 100 % gives A, 40 to 84 % gives B");
     harness.assert_shows("sum(bonus) (7) is capped at 5.");
 }
 
@@ -336,10 +336,9 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     harness.keys("enter");
     settle(&mut harness);
     let screen = harness.screen();
-    // The lowest score is dropped. For the current grade, the scores are 9.5 and 5, so the 5 is dropped. For the final
-    // grade, missing work counts as 0, so that 0 is dropped.
+    // The lowest score is dropped: of 9.5 and 5, that is the 5.
     assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95 % (A)"), "{screen}");
-    assert!(screen.contains("72.5 % (F) with missing work as 0"), "{screen}");
+    harness.assert_hides("with missing work as 0");
     harness.keys("k =");
     harness.type_text("10x");
     harness.keys("enter");

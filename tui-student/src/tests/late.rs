@@ -65,6 +65,7 @@ fn student_can_request_extension_only_before_due_date() {
     harness.keys("ctrl-s");
     harness.assert_shows("is not a length of time");
     harness.type_text("d");
+    harness.assert_shows("until ");
     harness.keys("tab");
     harness.type_text("flu");
     harness.keys("ctrl-s");

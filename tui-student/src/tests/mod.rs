@@ -59,11 +59,11 @@ fn key_bindings_do_not_conflict() {
 }
 
 /// Screens for entering an answer, a message or a path are exempt, because they have their own key bindings.
+/// `check_scopes` covers the keys that all programs share, such as `a`.
 #[test]
 fn letter_keys_are_consistent_across_screens() {
     const OWN_KEYS: [&str; 4] = ["take", "practice", "pick", "write"];
-    let meanings: [(&str, &[&str]); 3] =
-        [("a", &["ask", "why"]), ("c", &["calendar"]), ("f", &["files", "add-files", "next-file"])];
+    let meanings: [(&str, &[&str]); 2] = [("c", &["calendar"]), ("f", &["files", "add-files", "next-file"])];
     let actions =
         SCOPES.iter().filter(|scope| !OWN_KEYS.contains(&scope.name)).flat_map(lectern_tui_kit::action::Scope::actions);
     for action in actions {

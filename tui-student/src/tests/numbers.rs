@@ -6,8 +6,10 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::NOW_MS;
 use super::flows::settle;
+use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::screens::course::Course;
+use crate::screens::course_grade::CourseGradeScreen;
 use crate::screens::home::Home;
 
 fn model(course: v1::HomeCourse, unread: Vec<v1::UnreadItem>) -> Model {
@@ -20,10 +22,14 @@ fn model(course: v1::HomeCourse, unread: Vec<v1::UnreadItem>) -> Model {
 fn unread_count_matches_panel() {
     let thread =
         |thread_number| v1::UnreadItem { course_slug: "cs101".into(), thread_number, count: 3, ..Default::default() };
-    for (threads, unread_messages, expected) in [(2, 6, " 2 unread"), (20, 66, " 20+ unread")] {
+    for (threads, unread_messages, title) in [(2, 6, "Unread: 6"), (20, 66, "Unread: 66 (! lists all)")] {
         let course = v1::HomeCourse { unread_messages, ..Default::default() };
-        Harness::new(model(course, (1..=threads).map(thread).collect()), Home::default(), NOW_MS)
-            .assert_shows(expected);
+        let mut harness = Harness::new(model(course, (1..=threads).map(thread).collect()), Home::default(), NOW_MS);
+        harness.size = (160, 40);
+        harness.keys("2");
+        harness.assert_shows(title);
+        harness.assert_shows(&format!("● {unread_messages} unread"));
+        harness.assert_shows(&format!("{unread_messages} unread: {unread_messages} messages"));
     }
 }
 
@@ -49,4 +55,34 @@ fn final_grade_appears_when_term_ends() {
     harness.assert_hides("Final grade");
     harness.advance_time(1);
     harness.assert_shows("Final grade");
+}
+
+#[test]
+fn explanation_leads_with_current_grade_until_term_ends() {
+    let term = Some(v1::Term { ends_at_ms: Some(NOW_MS + 1), ..Default::default() });
+    let model = model(v1::HomeCourse { term, ..Default::default() }, Vec::new());
+    let mut harness = Harness::new(model, CourseGradeScreen::new("cs101"), NOW_MS);
+    let total = v1::CourseTotal {
+        current: Some(8_600),
+        current_level: "B".into(),
+        r#final: Some(1_720),
+        final_level: "F".into(),
+        ..Default::default()
+    };
+    let conditions = vec![v1::ExplainedCondition { subject: "total".into(), ..Default::default() }];
+    let explanation = v1::ExplainCourseGradeResponse {
+        total: Some(total),
+        open: vec!["hw2".into()],
+        next: Some(v1::ExplainedRow { label: "D".into(), conditions }),
+        groups: vec![v1::ExplainedGroup { score: 215_000, possible: 1_250_000, ..Default::default() }],
+        ..Default::default()
+    };
+    let issued = harness.take(|effect| matches!(effect, Effect::Read(Read::CourseGrade(_)))).unwrap();
+    harness.finish(&issued, vec![Message::CourseGrade(Ok(Box::new(explanation)))]);
+    harness.assert_shows("Current grade: 86 % (B)");
+    for misleading in ["(F)", "17.2", "Needed for D"] {
+        harness.assert_hides(misleading);
+    }
+    harness.advance_time(1);
+    harness.assert_shows("Final grade: 17.2 % (F)");
 }

@@ -8,12 +8,13 @@ use lectern_tui_kit::shared::material::{self, ReaderScreen};
 use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
-use super::fixtures::library;
+use super::fixtures::{assignments, library};
 use super::flows::settle;
 use super::pictures::model;
-use super::{NOW_MS, docs, open};
-use crate::effects::{Effect, Message};
+use super::{NOW_MS, docs, open, sample_assignment};
+use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
 
 /// Opens a Markdown material whose pages are `pages`.
 fn read(pages: &[&str]) -> Harness<Student> {
@@ -136,4 +137,20 @@ The proof is in [the slides](sorting.pdf#page=2).";
         harness.size = (116, 22);
         harness
     });
+}
+
+#[test]
+fn refresh_keeps_the_place_in_the_instructions() {
+    let mut assignment = assignments().into_iter().find(|it| it.slug == "hw2").unwrap();
+    assignment.settings.as_mut().unwrap().description = format!("Start here.\n\n{}", "More.\n\n".repeat(90));
+    let answer = |harness: &mut Harness<Student>| {
+        let issued = harness.take(|effect| matches!(effect, Effect::Read(Read::Assignment(_)))).unwrap();
+        harness.finish(&issued, vec![Message::Assignment(Ok((assignment.clone(), NOW_MS)))]);
+    };
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    answer(&mut harness);
+    harness.assert_shows("Start here.");
+    harness.keys("G ctrl-r");
+    answer(&mut harness);
+    harness.assert_hides("Start here.");
 }

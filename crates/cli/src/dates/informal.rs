@@ -42,7 +42,12 @@ pub(super) fn parse(text: &str, now: DateTime, direction: Direction) -> Option<(
         ["today"] => today,
         ["tomorrow"] => today.tomorrow().ok()?,
         ["yesterday"] => today.yesterday().ok()?,
-        [word] => {
+        // Weeks begin on Monday.
+        ["next", word] | [word, "next", "week"] | ["next", "week", word] => {
+            let days = 7 - today.weekday().to_monday_zero_offset() + find_name(&WEEKDAYS, word)?;
+            today.checked_add(Span::new().days(days)).ok()?
+        }
+        [word] | ["this", word] => {
             let ahead = days_until(word, today)?;
             let days = match direction {
                 Direction::Future if ahead == 0 && time.is_some_and(|time| time < now.time()) => 7,
@@ -131,6 +136,9 @@ mod tests {
             ("sat 9:00", "2027-01-02 09:00:00"),
             ("tomorrow noon", "2026-12-27 12:00:00"),
             ("today 11:59pm", "2026-12-26 23:59:59"),
+            ("this fri", "2027-01-01"),
+            ("next sunday 18:00", "2027-01-03 18:00:00"),
+            ("Monday next week", "2026-12-28"),
             ("Jan 19", "2027-01-19"),
             ("19th January 12am", "2027-01-19 00:00:00"),
             ("Tue, Jan 19, 2027", "2027-01-19"),

@@ -150,6 +150,9 @@ impl Item {
             |fields: &[&str]| query.split_whitespace().all(|word| fields.iter().any(|field| field.contains(word)));
         if names.contains(&query) {
             Some(Rank::Exact)
+        } else if matches!(self.choice, Choice::Action(_)) && title.starts_with("delete ") {
+            // A hasty Enter must not start deleting something that the user didn't name.
+            has_words(&[title, name, keywords]).then_some(Rank::Keywords)
         } else if names.iter().any(|it| it.starts_with(query)) {
             Some(Rank::Prefix)
         } else if has_words(&[title, name]) {

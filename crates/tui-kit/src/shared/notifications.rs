@@ -167,8 +167,18 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
         "notifications".into()
     }
 
-    fn heading(&self, _rows: &List<Notification>) -> String {
-        if self.unread_only { "Unread notifications" } else { "Notifications" }.into()
+    fn heading(&self, rows: &List<Notification>) -> String {
+        let title = if self.unread_only { "Unread notifications" } else { "Notifications" };
+        let all = rows.value().map(Vec::as_slice).unwrap_or_default();
+        // Count as the home screen does: each new message of a thread is one.
+        let count = |it: &Notification| if it.kind() == NotificationKind::Message { it.count.max(1) } else { 1 };
+        let unread = || all.iter().filter(|it| it.unread);
+        let more = if all.len() < MAX_NOTIFICATIONS { "" } else { "+" };
+        match unread().map(count).sum::<u32>() {
+            0 => title.into(),
+            sum if unread().any(|it| count(it) > 1) => format!("{title}: {sum}{more} unread, counting each message"),
+            sum => format!("{title}: {sum}{more} unread"),
+        }
     }
 
     fn read(&self) -> P::Effect {

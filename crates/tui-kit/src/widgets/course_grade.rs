@@ -11,10 +11,18 @@ use crate::render_context::Canvas;
 use crate::text;
 
 /// Draws the explanation of a course grade at the given scroll position. Long lines wrap with a hanging indent.
-pub fn view(explanation: &ExplainCourseGradeResponse, scroll: &Scroll, area: Rect, canvas: &mut Canvas<'_>) {
+/// With `during_term`, it leads with the current grade.
+pub fn view(
+    explanation: &ExplainCourseGradeResponse,
+    during_term: bool,
+    scroll: &Scroll,
+    area: Rect,
+    canvas: &mut Canvas<'_>,
+) {
     let theme = canvas.ctx.theme;
     let mut lines: Vec<Line<'static>> = Vec::new();
-    for line in course_grade::explain(explanation) {
+    let explain = if during_term { course_grade::explain_during_term } else { course_grade::explain };
+    for line in explain(explanation) {
         let style = match line.kind {
             LineKind::Heading => theme.title,
             LineKind::Plain => Style::default(),

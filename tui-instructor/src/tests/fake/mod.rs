@@ -269,7 +269,10 @@ impl Fake {
             Read::TimeRequests(_) => Message::TimeRequests(Ok(vec![data::time_request()])),
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
             Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
-            Read::FinalGrades(_) => Message::FinalGrades(Ok((b"sis_user_id\n".to_vec(), self.report().summary(" ")))),
+            Read::FinalGrades(_) => {
+                let exported = v1::GetFinalGradesResponse { csv: b"sis_user_id\n".to_vec(), students: 0, others: 0 };
+                Message::FinalGrades(Ok((exported, self.report().summary(" "))))
+            }
             Read::Scores(_, user) => Message::Scores(user.clone(), Ok(Vec::new())),
             Read::EndOfTerm(_) => Message::EndOfTerm(Ok(if busy { self.report() } else { Report::default() })),
         };
@@ -478,6 +481,7 @@ fn change_result(change: &Change) -> Made {
                 .map(|checker| v1::Checker { stopped: request.stopped == Some(true), ..checker }),
         }),
         Change::RerunChecks(_) => Made::RerunChecks(v1::RerunChecksResponse::default()),
+        Change::CreateAnnouncement(_) => Made::CreateAnnouncement(v1::CreateAnnouncementResponse::default()),
         Change::CreateThread(_) => Made::CreateThread(v1::CreateThreadResponse::default()),
         Change::SaveFile { path, .. } => Made::SaveFile(path.clone()),
         Change::SetTests { .. } | Change::WriteTests { .. } => Made::SetTests(Vec::new()),

@@ -132,7 +132,9 @@ impl Home {
         let home = self.home.value().cloned().unwrap_or_default();
         self.courses.set_rows(tables::course_entries(&home, self.show_past_courses));
         self.due.set_rows(task::tasks(&home, cx.model, &self.running_attempts, cx.now_ms));
-        self.unread.set_rows(home.unread);
+        let mut unread = home.unread;
+        unread.sort_by_key(|item| item.announcement_id.is_empty());
+        self.unread.set_rows(unread);
         self.grades.set_rows(home.grades);
         if !self.is_shown(self.focus) {
             self.move_focus(1);
@@ -342,14 +344,21 @@ impl Home {
     fn view_section(&self, section: Section, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
         let focused = self.focus == section;
         let number = section as usize + 1;
-        let is_cut = section == Section::Unread && self.courses.rows().iter().any(|entry| entry.has_more);
-        let title = if is_cut { "Unread: the newest (! for all)" } else { section.title() };
+        let unread: u32 = self.courses.rows().iter().map(|entry| entry.unread).sum();
+        let title = match section {
+            Section::Unread if self.courses.rows().iter().any(|entry| entry.has_more) => {
+                format!("Unread: {unread} (! lists all)")
+            }
+            Section::Unread => format!("Unread: {unread}"),
+            _ => section.title().to_owned(),
+        };
         let inner = if framed {
-            canvas.numbered_pane(area, number, title, focused)
+            canvas.numbered_pane(area, number, &title, focused)
         } else {
             let theme = canvas.ctx.theme;
             let style = if focused { theme.accent } else { theme.title };
-            let count = Span::styled(format!("  {}", self.count(section)), theme.dim);
+            let count = if section == Section::Unread { String::new() } else { format!("  {}", self.count(section)) };
+            let count = Span::styled(count, theme.dim);
             canvas.line(area, Line::from(vec![Span::styled(format!("{number} {title}"), style), count]));
             Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
         };

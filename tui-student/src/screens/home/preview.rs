@@ -61,12 +61,17 @@ pub fn for_course<'a>(
     };
     let grade = course.current_percent.map(|now| format!("current grade {}", percent(Some(now))));
     let new = [
-        (course.unread_messages, "new message"),
-        (course.unread_announcements, "new announcement"),
-        (course.unread_notifications, "new notification"),
+        (course.unread_messages, "message"),
+        (course.unread_announcements, "announcement"),
+        (course.unread_notifications, "other notification"),
     ];
-    let new = new.into_iter().filter(|(count, _)| *count > 0).map(|(count, noun)| text::count(count, noun));
-    let mut lines = ctx.facts(grade.into_iter().chain(new).map(Line::from), width);
+    let all: u32 = new.iter().map(|(count, _)| count).sum();
+    let parts: Vec<String> =
+        new.into_iter().filter(|(count, _)| *count > 0).map(|(count, noun)| text::count(count, noun)).collect();
+    let mut lines: Vec<Line<'static>> = grade.into_iter().map(Line::from).collect();
+    if all > 0 {
+        lines.extend(text::wrapped(&format!("{all} unread: {}", parts.join(", ")), width, ctx.theme.text));
+    }
     lines.push(Line::default());
     for task in tasks.filter(|task| task.item.course_slug == course.slug) {
         let title = text::pad(&text::clean(&task.item.title), usize::from(width) * 3 / 5, ctx.glyphs.ellipsis);

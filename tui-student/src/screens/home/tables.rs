@@ -12,8 +12,8 @@ use crate::words;
 /// A row of the table of courses.
 pub struct CourseEntry {
     pub row: CourseRow,
-    /// The course's rows in the panel of unread items. A thread is one item, however many of its messages are new.
-    unread: usize,
+    /// The number of unread messages, announcements and notifications.
+    pub unread: u32,
     /// Whether the course has unread items that didn't fit into that panel.
     pub has_more: bool,
 }
@@ -24,7 +24,7 @@ pub fn course_entries(home: &v1::GetHomeResponse, show_past: bool) -> Vec<Course
         let items = || home.unread.iter().filter(|item| item.course_slug == row.slug());
         let listed: u32 = items().map(|item| item.count.max(1)).sum();
         let all = row.course().map_or(0, |it| it.unread_announcements + it.unread_messages + it.unread_notifications);
-        CourseEntry { unread: items().count(), has_more: all > listed, row }
+        CourseEntry { unread: all.max(listed), has_more: all > listed, row }
     };
     courses::rows(home, show_past).into_iter().map(entry).collect()
 }
@@ -53,12 +53,10 @@ fn unread_cell(entry: &CourseEntry, ctx: &RenderContext) -> Line<'static> {
         let style = if entry.row.invitation().is_some() { ctx.theme.accent } else { ctx.theme.dim };
         return Line::styled(entry.row.note(), style);
     }
-    let count = match (entry.unread, entry.has_more) {
-        (0, false) => return Line::styled(ctx.glyphs.dash, ctx.theme.dim),
-        (unread, false) => unread.to_string(),
-        (unread, true) => format!("{}+", unread.max(1)),
-    };
-    Line::styled(format!("{} {count} unread", ctx.glyphs.unread), ctx.theme.info)
+    if entry.unread == 0 {
+        return Line::styled(ctx.glyphs.dash, ctx.theme.dim);
+    }
+    Line::styled(format!("{} {} unread", ctx.glyphs.unread, entry.unread), ctx.theme.info)
 }
 
 /// Creates the table of unread items.

@@ -24,6 +24,8 @@ pub enum Urgency {
     Now,
     /// The submitted work fails its tests.
     Fix,
+    /// The submitted work waits for its tests, and can still be corrected.
+    Wait,
     /// The task isn't due soon, or hasn't opened yet.
     Next,
     /// The task is submitted, graded or closed.
@@ -56,6 +58,10 @@ impl Task {
         self.item.tests.as_ref().is_some_and(check::is_failing)
     }
 
+    fn is_being_tested(&self) -> bool {
+        self.item.tests.is_some_and(|tests| tests.pending)
+    }
+
     /// Returns how urgent the task is at `now_ms`.
     pub fn urgency(&self, now_ms: i64) -> Urgency {
         let item = &self.item;
@@ -65,6 +71,7 @@ impl Task {
         match item {
             _ if self.queued || self.sending || item.under_way => Urgency::Now,
             _ if self.is_failing() && !is_past(item.lock_at_ms) => Urgency::Fix,
+            _ if self.is_being_tested() && !is_past(item.lock_at_ms) => Urgency::Wait,
             _ if item.submitted || item.score.is_some() || item.late_work_waits => Urgency::Done,
             _ if is_past(item.lock_at_ms) => Urgency::Done,
             _ if is_soon && !opens_later => Urgency::Now,
@@ -101,6 +108,9 @@ impl Task {
         if self.is_failing() {
             return Some("Your latest attempt is submitted, but fails tests. Press t to see them.".into());
         }
+        if self.is_being_tested() {
+            return Some("Your latest attempt is submitted. Its tests have no result yet.".into());
+        }
         let attempt = self.attempt.as_ref()?;
         let (answered, all) = (attempt.questions_answered, attempt.questions_total);
         Some(format!("Attempt {}: {answered} of {all} answered. Press enter to continue.", attempt.attempt))
@@ -136,6 +146,7 @@ pub fn table() -> Table<Task> {
     let urgency = |task: &Task, ctx: &RenderContext| match task.urgency(ctx.now_ms) {
         Urgency::Now => Line::styled("NOW", ctx.theme.accent),
         Urgency::Fix => Line::styled("FIX", ctx.theme.warn),
+        Urgency::Wait => Line::styled("WAIT", ctx.theme.info),
         Urgency::Next => Line::styled("NEXT", ctx.theme.text),
         Urgency::Done => Line::styled("DONE", ctx.theme.dim),
     };
@@ -210,5 +221,13 @@ mod tests {
         let item = v1::DueItem { missing: true, late_work_waits: true, ..due(NOW_MS - 1) };
         let task = Task { item, ..Task::default() };
         assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("not decided", Urgency::Done));
+    }
+
+    #[test]
+    fn work_is_not_done_before_its_tests_are() {
+        let tests = Some(v1::TestSummary { pending: true, ..Default::default() });
+        let item = v1::DueItem { submitted: true, tests, ..due(NOW_MS + 1) };
+        assert_eq!(urgency(item.clone()), Urgency::Wait);
+        assert_eq!(urgency(v1::DueItem { lock_at_ms: Some(NOW_MS), ..item }), Urgency::Done);
     }
 }

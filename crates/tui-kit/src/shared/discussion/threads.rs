@@ -55,8 +55,12 @@ impl Threads {
 
     fn filter(&self, rows: &mut List<v1::Thread>) {
         let only = self.open_only;
-        let needs_answer =
-            |thread: &v1::Thread| thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
+        let is_staff = self.role == Role::Staff;
+        // For the staff, these are the threads that the home screen counts. Regrade requests have their own list.
+        let needs_answer = move |thread: &v1::Thread| {
+            let is_open = thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
+            if is_staff { thread.held_answers > 0 || (is_open && thread.regrade.is_none()) } else { is_open }
+        };
         let empty = if only { "No unanswered questions." } else { NO_QUESTIONS };
         rows.keep_only(move |thread| !only || needs_answer(thread), empty);
     }
@@ -85,7 +89,7 @@ impl<P: SharedScreens> Listing<P> for Threads {
     }
 
     fn heading(&self, _rows: &List<v1::Thread>) -> String {
-        if self.open_only { "Unanswered threads" } else { "Threads" }.into()
+        if self.open_only { "Unanswered threads (. shows all)" } else { "Threads" }.into()
     }
 
     fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {

@@ -84,6 +84,8 @@ impl Source for Document {
 /// A scrollable, searchable Markdown document.
 pub struct MarkdownView {
     document: Document,
+    /// The Markdown that `document` was parsed from.
+    source: Option<String>,
     pub(super) reading: ReadingState,
     style: Style,
     /// Where each entry of the table of contents was last drawn, and the index of the block that the entry links to.
@@ -107,14 +109,20 @@ impl MarkdownView {
     fn with_style(style: Style) -> Self {
         Self {
             document: Document { blocks: Vec::new(), headings: Vec::new(), pictures: HashMap::new() },
+            source: None,
             reading: ReadingState::new(ScrollLimit::LastRow),
             style,
             entries: RefCell::default(),
         }
     }
 
-    /// Replaces the document and scrolls to the top. Keeps the search query.
+    /// Replaces the document and scrolls to the top. Keeps the search query. If the text is the same as before, the
+    /// reader keeps their place.
     pub fn set(&mut self, markdown: &str) {
+        if self.source.as_deref() == Some(markdown) {
+            return;
+        }
+        self.source = Some(markdown.to_owned());
         let blocks = parse::blocks(markdown, self.style);
         self.document.headings = (0..blocks.len()).filter(|at| matches!(blocks[*at].kind, Kind::Heading(_))).collect();
         self.document.blocks = blocks;

@@ -133,7 +133,7 @@ fn only_independent_steps_run_side_by_side() {
         ("questions/a.toml", QUESTION),
         ("assignments/a/task.md", TASK),
         ("assignments/a/quiz.toml", quiz),
-        ("assignments/b/task.md", TASK),
+        ("assignments/b/task.md", "+++\ntitle = 'B'\npoints = 5\n+++\n"),
     ];
     let mut live = live(course("", &[]));
     live.course.about.title = "Old".into();
