@@ -138,7 +138,7 @@ fn only_independent_steps_run_side_by_side() {
     let mut live = live(course("", &[]));
     live.course.about.title = "Old".into();
     live.parts = Parts::of(&live.course).unwrap();
-    let steps = steps(&course("", &files), &live);
+    let steps = steps(&course("content = ['materials/*']", &files), &live);
     let (names, waits) = (names(&steps), order::side_by_side(&steps));
     let nth = |name: &str, skipped: usize| (0..names.len()).filter(|at| names[*at] == name).nth(skipped).unwrap();
     let follows = |(later, m), (earlier, n)| waits_for(&waits, nth(later, m), nth(earlier, n));
