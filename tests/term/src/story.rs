@@ -6,14 +6,17 @@
 //!
 //! A line holds a seed for the laws' own choices, the hours that pass first, the sender and the command. A `~` instead
 //! of the `+` means that jobs run in small batches, and that the next step doesn't wait for them.
+//!
+//! Time passes only in `advance` steps, because the laws copy the term right before a step. A wait before any other
+//! command is read as such a step.
 
 use std::fmt;
 use std::str::FromStr;
 
-use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, command::Body};
 use serde_json::Value as Json;
 
-use crate::class::{self, COURSE, Name};
+use crate::class::{self, ADMIN, COURSE, Name};
 use crate::draw::syllabus;
 use crate::json;
 
@@ -77,6 +80,15 @@ impl Step {
         json::command(self.name(), &fields)
     }
 
+    /// Returns the step, preceded by an `advance` for its wait if it needs one.
+    fn with_separate_wait(self) -> Vec<Self> {
+        if self.wait_hours == 0 || matches!(self.body, Body::Advance(_)) {
+            return vec![self];
+        }
+        let advance = Self::new(ADMIN, Body::Advance(Advance::default()));
+        vec![Self { seed: self.seed, wait_hours: self.wait_hours, ..advance }, Self { wait_hours: 0, ..self }]
+    }
+
     fn parse(line: &str) -> Option<Self> {
         let [seed, wait, who, name, fields] = line.splitn(5, ' ').collect::<Vec<_>>()[..] else { return None };
         let who = class::everybody().into_iter().find(|it| *it == who)?;
@@ -116,6 +128,8 @@ impl FromStr for Story {
 
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let lines = text.lines().map(str::trim).zip(1..).filter(|(line, _)| !line.is_empty() && !line.starts_with('#'));
-        lines.map(|(line, number)| Step::parse(line).ok_or(ParseError(number))).collect::<Result<_, _>>().map(Self)
+        let steps: Vec<Step> =
+            lines.map(|(line, number)| Step::parse(line).ok_or(ParseError(number))).collect::<Result<_, _>>()?;
+        Ok(Self(steps.into_iter().flat_map(Step::with_separate_wait).collect()))
     }
 }

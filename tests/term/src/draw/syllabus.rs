@@ -157,7 +157,7 @@ impl Author {
         let assignment = slug;
         if slug == "quiz" {
             settings.points_possible = 0;
-            settings.lock_at_ms = Some(due_ms + 8 * DAY_MS);
+            settings.lock_at_ms = self.dice.split("closes").chance(70).then_some(due_ms + 8 * DAY_MS);
             let draft = v1::AssignmentSettings { published: false, ..settings.clone() };
             self.plan(INSTRUCTOR, command!(CreateAssignment { slug, settings: draft }));
             let quiz = self.quiz();
@@ -269,7 +269,8 @@ impl Author {
         let when = [v1::ResultsWhen::AfterClose, v1::ResultsWhen::Never];
         let scores = if self.dice.chance(70) { v1::ResultsWhen::AfterAttempt } else { self.dice.pick(&when) };
         let keep = self.dice.pick(&[v1::KeepScore::Highest, v1::KeepScore::Latest, v1::KeepScore::Average]);
-        message!(QuizSettings { entries, keep, scores, answers: v1::ResultsWhen::Never, time_limit_seconds: 1200_u32 })
+        let time_limit_seconds = self.dice.split("time limit").pick(&[1200_u32, 1200, 0]);
+        message!(QuizSettings { entries, keep, scores, answers: v1::ResultsWhen::Never, time_limit_seconds })
     }
 
     pub(super) fn checker(&mut self, has_rubric: bool) -> v1::CheckerSettings {

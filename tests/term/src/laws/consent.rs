@@ -30,7 +30,10 @@ fn falls_on_purpose(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         let unscaled = event.before.records_of::<GradeRecord>(Table::Grades, change.cell).pop()?.unscaled;
         let keeps_points = change.new.is_some_and(|new| {
             let earlier = unscaled.filter(|it| it.points_possible == new.possible && old.possible != new.possible);
-            new.score >= earlier.map_or(old.score, |it| old.entered - it.points_deducted) || new.possible == 0
+            // Nothing scales a score after a change of the rubric, so it must keep its share at once.
+            let awaits_scaling = earlier.is_some() || !matches!(event.step.body, Body::SetRubric(_));
+            (awaits_scaling && new.score >= earlier.map_or(old.score, |it| old.entered - it.points_deducted))
+                || new.possible == 0
         });
         let is_allowed = has_consent(event, judge, change)
             || is_new_attempt(event, change)

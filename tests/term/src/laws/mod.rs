@@ -13,9 +13,11 @@ mod moves;
 mod neutral_change;
 mod origin;
 mod preview;
+mod quiz_detours;
 mod reach;
 mod repetition;
 mod round_trip;
+mod score_detours;
 mod secrecy;
 
 use std::fmt::{self, Debug};
@@ -164,6 +166,7 @@ pub(crate) fn checks() -> impl Iterator<Item = (Law, &'static Check)> {
         .iter()
         .flat_map(|&law| law.checks().iter().map(move |check| (law, check)))
         .chain(detours::CHECKS.iter().map(|(law, check)| (*law, check)))
+        .chain(quiz_detours::CHECKS.iter().chain(score_detours::CHECKS).map(|(law, check)| (*law, check)))
 }
 
 pub(crate) fn check(event: &Event<'_>, only: Option<Law>, is_thorough: bool, report: &mut Report) -> Vec<Violation> {

@@ -1,5 +1,7 @@
 //! Things that several laws do to a copy of the term.
 
+use lectern_lms::Table;
+use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{self, SubmissionType};
 
 use crate::book::Cell;
@@ -88,6 +90,12 @@ impl Term {
     pub(super) fn work_of(&self, user: Name) -> Vec<Cell> {
         let grades = read!(self, user, list_my_grades {}).unwrap_or_default().grades;
         grades.iter().filter(|it| !it.excused).filter_map(|it| crate::client::cell(&it.assignment_slug, user)).collect()
+    }
+
+    /// Returns true if a score was typed out of `possible` points, and was not scaled when the points changed.
+    pub(super) fn was_typed_for(&self, cell: Cell, possible: i64) -> bool {
+        let unscaled = self.records_of::<GradeRecord>(Table::Grades, cell).pop().and_then(|it| it.unscaled);
+        unscaled.is_some_and(|it| it.points_possible == possible)
     }
 
     pub(super) fn is_in_group(&self, assignment: Name, group: &str) -> bool {

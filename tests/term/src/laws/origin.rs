@@ -123,8 +123,8 @@ fn is_kept(judge: &mut Judge<'_>, terms: [&Term; 2], cell: Cell, route: &str, ca
             "a rubric's total follows an edited rubric, and the criteria that only the tests scored",
         )
         || judge.except(
-            old.origin == Origin::TypedTotal && new.is_some_and(|new| keeps_share(old, new)),
-            "a total typed over rubric scores keeps its share when the rubric's points change",
+            cause == "set_rubric" && new.is_some_and(|new| keeps_share(old, new)),
+            "a person's score keeps its share when a rubric changes the points",
         )
         || judge.except(
             route == "curve" && old.origin == Origin::Missing,
@@ -220,11 +220,10 @@ fn feedback(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// A frozen total takes its new scale only once it thaws, and no total exceeds twice the points.
-fn keeps_share(old: Grade, new: Grade) -> bool {
+/// Compares the scores before deductions. No total exceeds twice the points.
+pub(super) fn keeps_share(old: Grade, new: Grade) -> bool {
     let entered = |it: Grade| Grade { score: it.entered, ..it };
-    new.origin == old.origin
-        && (old.frozen || new.entered == 2 * new.possible || entered(new).compare_share(entered(old)).is_eq())
+    new.entered == 2 * new.possible || entered(new).compare_share(entered(old)).is_eq()
 }
 
 /// Returns true if the posted points for submitting, or another attempt's score, became

@@ -1,0 +1,112 @@
+//! Checks that a rule about one score has no side effect on what other scores are worth. Each belongs to one of the
+//! laws.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckScores, change_grades_request::What, grade_rule::How};
+
+use super::{Check, Event, Judge, Law};
+use crate::book::{Cell, Origin};
+use crate::class::{DAY_MS, INSTRUCTOR, Name, RUNNER};
+use crate::client;
+use crate::term::{Term, username};
+
+pub(super) const CHECKS: &[(Law, Check)] = &[
+    (Law::EqualRoutes, Check::effect(100, "adding points before or after an extension", curve_and_extension)),
+    (Law::Bounds, Check::effect(100, "a typed score keeps its share of a rubric", typed_share)),
+    (Law::Bounds, Check::effect(100, "an attempt that is no better spends no units", equal_attempt)),
+    (Law::Bounds, Check::always(5, "bonus work that nobody does earns nothing", missing_bonus)),
+    (Law::EqualRoutes, Check::effect(100, "excused work holds no units", excused_extension)),
+];
+
+/// Returns what a student has left of each allowance.
+fn units_left(term: &Term, user: Name) -> Option<Vec<u32>> {
+    let students = read!(term, INSTRUCTOR, list_allowances {})?.students;
+    let own = students.into_iter().find(|it| username(it.student.as_ref()) == user)?;
+    Some(own.allowances.iter().map(|it| it.left).collect())
+}
+
+fn curve_and_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let is_adding = event.step.fields["rule"]["add"].is_number();
+    (is_adding || judge.dice.chance(10)).then_some(())?;
+    let term = if is_adding { &event.before } else { &event.after };
+    let cell = event.graded(judge)?;
+    let Cell { assignment, user } = cell;
+    let old = term.grade(cell).filter(|it| it.score < it.entered)?;
+    let curve = if is_adding {
+        event.step.body.clone()
+    } else {
+        let how = How::Add(judge.dice.pick(&[5, -3]) * POINT);
+        command!(ChangeGrades { assignment, what: What::Rule(message!(GradeRule { how })) })
+    };
+    let extension = command!(PostponeDates { assignments: [assignment.to_owned()], user, seconds: 60 * 86_400_u32 });
+    let extended = term.with(extension.clone())?;
+    // An extension can make another attempt count.
+    extended.grade(cell).filter(|it| (it.attempt, it.entered) == (old.attempt, old.entered))?;
+    let [first, last] = [term.with(curve.clone())?.with(extension)?, extended.with(curve)?].map(|it| it.grade(cell));
+    judge.equal("entered", (cell, old), &first?.entered, &last?.entered);
+    Some(())
+}
+
+fn typed_share(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    matches!(event.step.body, Body::SetRubric(_)).then_some(())?;
+    for change in event.before.differences(&event.after) {
+        let Some((old, new)) = change.old.zip(change.new) else { continue };
+        let is_typed = matches!(old.origin, Origin::Typed | Origin::TypedTotal) && old.attempt == new.attempt;
+        if is_typed && old.possible > 0 && new.possible > 0 {
+            let holds = super::origin::keeps_share(old, new)
+                || judge.except(
+                    event.before.was_typed_for(change.cell, new.possible) && old.entered == new.entered,
+                    "a score that was never scaled keeps its points when the points that it was typed for return",
+                );
+            judge.expect(holds, &change.kind(), change);
+        }
+    }
+    Some(())
+}
+
+/// The student submits again, perhaps late, and the tests give the result that they have just given.
+fn equal_attempt(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    matches!(event.step.body, Body::ReportCheck(_)).then_some(())?;
+    let cell = event.before.differences(&event.after).first()?.cell;
+    let Cell { assignment, user } = cell;
+    let settings = message!(CheckerSettings { scores: CheckScores::Grade, best_counts: true });
+    let term = event.after.with(command!(SetChecker { assignment, settings, total: 20 * POINT }))?.later(2 * DAY_MS);
+    let old = term.grade(cell).filter(|it| it.origin == Origin::Tests && it.possible > 0 && !it.frozen)?;
+    (client::counted(&term, cell) == old.attempt).then_some(())?;
+    let lease = Body::LeaseChecks(message!(LeaseChecksRequest { process: "runner", most: 8_u32 }));
+    let leased = term.after(user, command!(Submit { assignment, text: "the same again" }))?.after(RUNNER, lease)?;
+    (leased.leases.len() == term.leases.len() + 1).then_some(())?;
+    let tested = leased.after(RUNNER, event.step.body.clone())?;
+    let new = tested.grade(cell).filter(|it| it.score <= old.score)?;
+    let [before, after] = [units_left(&term, user)?, units_left(&tested, user)?];
+    let keeps_units = before.iter().zip(&after).all(|(before, after)| after >= before);
+    judge.expect(keeps_units, "balance", (cell, old, new, &before, &after));
+    Some(())
+}
+
+fn missing_bonus(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.before;
+    let cell = Cell { assignment: "challenge", user: event.student(judge)? };
+    let group_id = &term.settings(cell.assignment)?.group;
+    term.groups().into_iter().find(|it| it.group_id == *group_id)?.settings.filter(|it| it.bonus)?;
+    (term.grade(cell).is_none_or(|it| it.score == 0) && term.attempts(cell).is_empty()).then_some(())?;
+    let policy = v1::GradingPolicy { missing_percent: Some(5000), ..term.policy() };
+    let overdue = term.with(command!(UpdateGradingPolicy { policy }))?.later(30 * DAY_MS);
+    judge.equal("score", cell, &overdue.grade(cell)?.score, &0);
+    Some(())
+}
+
+/// After an excuse, it makes no difference whether the student had paid for an extension.
+fn excused_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let cell = event.cell().filter(|_| matches!(event.step.body, Body::RequestTime(_)))?;
+    let Cell { assignment, user } = cell;
+    let left = |term: &Term| {
+        let mut settings = client::extension(term, assignment, user, "").and_then(|it| it.settings).unwrap_or_default();
+        settings.excused = true;
+        units_left(&term.with(command!(SetOverride { assignment, user, settings, reason: "ill" }))?, user)
+    };
+    (!event.after.is_team_work(assignment)).then_some(())?;
+    judge.equal("balance", cell, &left(&event.before)?, &left(&event.after)?);
+    Some(())
+}
