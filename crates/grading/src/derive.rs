@@ -12,6 +12,7 @@
 
 mod explain;
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 pub use explain::explain;
@@ -48,8 +49,8 @@ pub struct Work {
     /// The score, if it is frozen (exempt from recalculation). The allowance units spent on it, such as late days, stay
     /// spent.
     pub frozen: Option<Score>,
-    /// Whether units that a superseded attempt reserved are freed if the attempt that counts has no use for them. False
-    /// below feature level 11.
+    /// Whether units that a superseded attempt reserved are freed if the attempt that counts has no use for them, and
+    /// whether the cheaper of two equally good attempts counts. False below feature level 11.
     pub frees_unused_units: bool,
 }
 
@@ -93,10 +94,10 @@ pub enum Selection {
     OnTime,
     /// The attempt with this number.
     Chosen(u32),
-    /// The attempt with the best result after deductions. The latest attempt wins a tie. Falls back to `OnTime` until
-    /// there is a result.
+    /// The attempt with the best result after deductions. In a tie, the one that spends fewer units wins, and then
+    /// the latest. Falls back to `OnTime` until there is a result.
     Best,
-    /// The attempt with the best result after deductions. The earliest attempt wins a tie.
+    /// The attempt with the best result after deductions. Like `Best`, but the earliest attempt wins a tie.
     FirstBest,
     /// The last attempt.
     Last,
@@ -420,7 +421,8 @@ impl Work {
             // If the assignment is worth 0 points, all attempts tie on points. Compare their test percentages instead.
             let share = if self.possible == 0 { result.points(i64::from(u32::MAX)) } else { 0 };
             let number = i64::from(attempt.number);
-            (points, share, if self.selection == Selection::FirstBest { -number } else { number })
+            let cost = Reverse(if self.frees_unused_units { units } else { 0 });
+            (points, share, cost, if self.selection == Selection::FirstBest { -number } else { number })
         })
     }
 

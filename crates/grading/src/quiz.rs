@@ -89,6 +89,13 @@ fn ascii_look_alike(character: char) -> char {
     }
 }
 
+/// Returns true if a regrade applies to a student who was asked this version of the question. Full points and drops
+/// don't cover later versions, which have been corrected. Below feature level 11 they have no version, and cover all.
+pub fn covers_version(regrade: &ItemRegrade, version: u32) -> bool {
+    let is_for_a_flaw = matches!(regrade.rule(), RegradeRule::FullPoints | RegradeRule::Drop);
+    !is_for_a_flaw || regrade.version == 0 || version <= regrade.version
+}
+
 /// Scores an answer. `options` holds the original 1-based positions of the chosen options. `regrades` must only contain
 /// regrades for this question.
 pub fn mark(

@@ -1,7 +1,7 @@
 //! Draws and scores a trial attempt at a quiz.
 
 use lectern_cli::text;
-use lectern_grading::quiz::{TypedAnswer, mark};
+use lectern_grading::quiz::{TypedAnswer, covers_version, mark};
 use lectern_proto::v1::{self, ItemContent, ItemKind};
 
 use crate::builder::blueprint::Blueprint;
@@ -51,7 +51,8 @@ impl Attempt {
             }
             let (order, options) = options.into_iter().unzip();
             let regrades = blueprint.quiz.iter().flat_map(|quiz| &quiz.regrades);
-            let mut regrades: Vec<_> = regrades.filter(|it| it.item == item.number).cloned().collect();
+            let mut regrades: Vec<_> =
+                regrades.filter(|it| it.item == item.number && covers_version(it, item.version)).cloned().collect();
             // The options of an older version may have had other positions.
             for regrade in regrades.iter_mut().filter(|it| ![0, item.version].contains(&it.version)) {
                 regrade.options.clear();

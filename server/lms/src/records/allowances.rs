@@ -3,7 +3,7 @@
 //! Retakes and automatic extensions are charged first, because they are refused if their allowance is empty. The
 //! remaining units pay for late work, in the order of submission.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
@@ -14,13 +14,37 @@ use crate::records::audience;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, assignment, dates, group};
-use crate::store::keys::{key1, key2};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// Reads a student's allowance record: the extra units (such as late days) that staff granted, and the units spent on
 /// extensions.
 pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<StudentAllowancesRecord> {
     Ok(store.record(tables::StudentAllowances, &key2(course_id, user_id))?.unwrap_or_default())
+}
+
+/// Returns those of `students` who paid for an extension of the assignment. `None` stands for all students.
+pub(crate) fn payers(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    students: Option<&BTreeSet<String>>,
+) -> StoreResult<BTreeSet<String>> {
+    let course_id = &assignment.course_id;
+    let prefixes = match students {
+        Some(students) => students.iter().map(|user_id| key2(course_id, user_id)).collect(),
+        None => vec![key1(course_id)],
+    };
+    let mut payers = BTreeSet::new();
+    for prefix in prefixes {
+        let rows =
+            store.records(tables::StudentAllowances, &prefix, None, Order::Ascending, limits::STUDENTS_COUNTED)?;
+        for (key, record) in rows {
+            if record.payments.iter().any(|it| it.assignment_id == assignment.assignment_id) {
+                payers.insert(String::from_utf8_lossy(&key[ID_BYTES..]).into_owned());
+            }
+        }
+    }
+    Ok(payers)
 }
 
 /// Returns a course's assignments, except the deleted ones.
@@ -97,10 +121,27 @@ impl Book {
         Ok(self.account(store, user_id)?.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
     }
 
+    /// Returns true if a student gets back what they paid to extend an assignment, because they are excused from it.
+    fn is_refunded(&self, store: &dyn Store, assignment_id: &str, user_id: &str, row: &Row) -> StoreResult<bool> {
+        if store.feature_level()? < levels::TRUE_BALANCES {
+            return Ok(false);
+        }
+        let Some(extended) = store.record(tables::Assignments, &key2(&self.course_id, assignment_id))? else {
+            return Ok(false);
+        };
+        Ok(row.cell(extended.number).excused
+            || audience::status_of(store, &extended, user_id)? == audience::Status::Excused)
+    }
+
     /// Reads a student's allowances.
     pub(crate) fn account(&self, store: &dyn Store, user_id: &str) -> StoreResult<Account> {
         let (record, row) = (read(store, &self.course_id, user_id)?, Row::read(store, &self.course_id, user_id)?);
-        let mut payments: Vec<(&str, u32)> = record.payments.iter().map(|it| (&*it.allowance, it.units)).collect();
+        let mut payments: Vec<(&str, u32)> = Vec::new();
+        for payment in &record.payments {
+            if !self.is_refunded(store, &payment.assignment_id, user_id, &row)? {
+                payments.push((&payment.allowance, payment.units));
+            }
+        }
         let mut taken = Vec::new();
         for assignment in &self.retakes {
             if let Some(retake) = assignment.settings.as_ref().and_then(|settings| settings.retake.as_ref())

@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::AssignmentGroup;
 
-use crate::store::keys::key1;
+use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
@@ -13,6 +13,13 @@ pub(crate) fn list(store: &dyn Store, course_id: &str) -> StoreResult<Vec<Assign
     let rows =
         store.records(tables::AssignmentGroups, &key1(course_id), None, Order::Ascending, limits::GROUPS_PER_COURSE)?;
     Ok(rows.into_iter().filter_map(|(_, record)| record.group).collect())
+}
+
+/// Returns true if the assignment is in a bonus group.
+pub(crate) fn is_bonus(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    let Some(own) = assignment.settings.as_ref().filter(|own| !own.group.is_empty()) else { return Ok(false) };
+    let record = store.record(tables::AssignmentGroups, &key2(&assignment.course_id, &own.group))?;
+    Ok(record.and_then(|record| record.group?.settings).is_some_and(|settings| settings.bonus))
 }
 
 /// Removes unpublished assignments from each group's `never_drop` list, so that students don't learn that those

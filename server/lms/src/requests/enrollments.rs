@@ -26,7 +26,7 @@ use crate::records::quizzes::quiz;
 use crate::records::{absence, account, assignment, audience};
 use crate::rules::audit::{self, Entry};
 use crate::rules::quizzes::closing;
-use crate::rules::{counts, deadline_sweep, unknown_fields};
+use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, refuse};
@@ -201,6 +201,9 @@ pub(crate) fn on_sections_changed(
     let published = assignment::published_assignments(tx.store, course_id)?;
     for assignment in published.iter().filter(|it| it.overrides > 0 || audience::depends_on_sections(it)) {
         deadline_sweep::sweep_assignment(tx, assignment, students)?;
+        if !assignment.excused_section_ids.is_empty() {
+            settle::excuses_changed(tx, assignment, students)?;
+        }
         if quiz::is_quiz(assignment) {
             closing::reschedule(tx, &course, assignment, students)?;
         }

@@ -80,7 +80,7 @@ pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Resu
         next_page_token,
         recalculating: recalculation::is_pending(view.store, &gradebook.access.course.course_id, view.now_ms)?,
         calculated_columns: gradebook.ledger.rules.column_names(),
-        rule_warnings: gradebook.ledger.rules.warnings(),
+        rule_warnings: [gradebook.ledger.rules.warnings(), gradebook.endless_quizzes()?].concat(),
         groups: gradebook.ledger.groups,
     })
 }

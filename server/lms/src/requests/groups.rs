@@ -14,7 +14,7 @@ use crate::rules::{audit, formulas, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
-use crate::store::{Store, StoreExt, limits, lookup, paging, tables, validate};
+use crate::store::{Store, StoreExt, levels, limits, lookup, paging, tables, validate};
 
 /// A weight of 100 %, in hundredths of a percent.
 const FULL_WEIGHT: u32 = 10_000;
@@ -62,7 +62,10 @@ pub(crate) fn update_assignment_group(
     let settings = validate_settings(&*tx.store, course_id, settings.as_ref())?;
     let group = AssignmentGroup { settings: Some(settings), revision: before.revision + 1, ..before.clone() };
     let late_rule = |group: &AssignmentGroup| group.settings.as_ref().and_then(|settings| settings.late_rule.clone());
-    if late_rule(&before) != late_rule(&group) {
+    // Missing bonus work gets no points.
+    let is_bonus = |group: &AssignmentGroup| group.settings.as_ref().is_some_and(|settings| settings.bonus);
+    let changes_missing_work = is_bonus(&before) != is_bonus(&group) && levels::has_score_causes(&*tx.store)?;
+    if late_rule(&before) != late_rule(&group) || changes_missing_work {
         let members = assignment::published_assignments(&*tx.store, course_id)?.into_iter();
         let members = members.filter(|it| assignment::group_id(it) == group.group_id).map(|it| it.assignment_id);
         settle::rules_changed(tx, course_id, members.collect(), None)?;

@@ -20,7 +20,7 @@ use crate::access::{enrollment, sections};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
-use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, unknown_fields};
+use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -133,6 +133,7 @@ fn write(
     }
     tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
     deadline_sweep::sweep_assignment(tx, &assignment, target.students().as_ref())?;
+    settle::excuses_changed(tx, &assignment, target.students().as_ref())?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,

@@ -21,7 +21,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Refusal, Result, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
-use crate::store::{Order, Store, StoreExt, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, levels, limits, lookup, validate};
 
 /// The maximum time that one command can give to an attempt (one week).
 const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
@@ -146,12 +146,15 @@ fn continue_attempt(
         return refuse(because::no_time_was_left(&username));
     }
     let submission = store.record(tables::Submissions, &key3(&quiz.assignment_id, user_id, ended.attempt))?;
+    // An attempt that was left open can count as submitted before it ended.
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    let submitted_ms = submission.as_ref().filter(|_| has_causes).map_or(ended_ms, |it| it.submitted_at_ms);
     let due_at_ms = submission.and_then(|it| it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms));
     let continuation = ContinuationRecord {
         reopened_at_ms: now_ms,
         duration_ms,
         extra_seconds: extension::in_effect(store, quiz, user_id)?.extra_seconds,
-        overdue_ms: due_at_ms.map(|due_ms| ended_ms - due_ms),
+        overdue_ms: due_at_ms.map(|due_ms| submitted_ms - due_ms),
     };
     let unscored = |question: &AttemptQuestionRecord| AttemptQuestionRecord {
         score: 0,

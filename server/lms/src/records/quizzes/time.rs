@@ -7,7 +7,7 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
 use crate::records::quizzes::quiz;
 use crate::store::keys::key3;
-use crate::store::{Store, StoreExt, StoreResult, tables};
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
 /// Returns when an attempt ends, or `None` if it has no deadline. The attempt ends at the time limit or the closing
 /// date, whichever comes first. Extra time and outages postpone the end. A reopened attempt has its own time instead.
@@ -84,8 +84,28 @@ fn end_if_course_completed(
     if attempt.attempt > 1 && matches!(keep, KeepScore::Latest | KeepScore::Average) {
         return Ok(None);
     }
-    let answered = attempt.questions.iter().filter_map(|question| question.saved_at_ms).max();
-    Ok(Some(answered.unwrap_or(attempt.started_at_ms)))
+    Ok(Some(last_answer_ms(attempt)))
+}
+
+/// Returns when the student last saved an answer, or else when the attempt started.
+fn last_answer_ms(attempt: &QuizAttemptRecord) -> i64 {
+    attempt.questions.iter().filter_map(|question| question.saved_at_ms).max().unwrap_or(attempt.started_at_ms)
+}
+
+/// Returns the submission time of an attempt that ended at `ended_ms`. If its time ran out after the due date, that is
+/// the time of the last saved answer, because leaving a quiz open is no late work.
+pub(crate) fn submitted_at(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    attempt: &QuizAttemptRecord,
+    ended_ms: i64,
+) -> StoreResult<i64> {
+    let was_left_open = attempt.timed_out
+        && attempt.continuation.is_none()
+        && levels::has_score_causes(store)?
+        && dates_for_lateness(store, course, assignment, attempt, ended_ms)?.is_late(ended_ms);
+    Ok(if was_left_open { last_answer_ms(attempt).min(ended_ms) } else { ended_ms })
 }
 
 /// Returns the dates that decide whether an attempt that ended at `ended_ms` is late. If the attempt was in progress at
@@ -121,9 +141,10 @@ pub(crate) fn dates_for_lateness(
 /// moves by this much, so that an extension that covers the original covers the continuation too.
 pub(crate) fn continued_for_ms(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<i64> {
     for number in (1..attempt.attempt).rev().filter(|_| attempt.continuation.is_some()) {
-        let earlier = store.record(tables::QuizAttempts, &key3(&attempt.assignment_id, &attempt.user_id, number))?;
-        if let Some(original) = earlier.filter(|it| it.continuation.is_none()) {
-            return Ok(attempt.completed_at_ms.zip(original.completed_at_ms).map_or(0, |(last, first)| last - first));
+        let key = key3(&attempt.assignment_id, &attempt.user_id, number);
+        if store.record(tables::QuizAttempts, &key)?.is_some_and(|it| it.continuation.is_none()) {
+            let submitted_ms = store.record(tables::Submissions, &key)?.map(|it| it.submitted_at_ms);
+            return Ok(attempt.completed_at_ms.zip(submitted_ms).map_or(0, |(last, first)| last - first));
         }
     }
     Ok(0)

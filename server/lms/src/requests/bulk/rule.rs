@@ -153,41 +153,86 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
         plan.description = words::joined(": ", vec![assignment.slug.to_words(), description]);
     }
     let has_causes = levels::has_score_causes(view.store)?;
-    let is_floor = has_causes && matches!(how, Rule::AtLeast(_));
-    for ((user_id, before, has_left), score) in graded.into_iter().zip(after) {
+    let entered: Vec<i64> = graded.iter().map(|(_, grade, _)| grade.entered_score).collect();
+    let entered = curve.apply_as_for(&class, &entered).unwrap_or(entered);
+    for (((user_id, before, has_left), score), entered) in graded.into_iter().zip(after).zip(entered) {
         let score = if has_left { score.min(grade::max_score(&assignment).max(grade::score(&before))) } else { score };
-        if score == grade::score(&before) {
+        let is_changed = score != grade::score(&before);
+        if is_changed {
+            grade::check_score(&assignment, score)?;
+        }
+        let after = if has_causes {
+            curved(view, plan, &before, &curve, Target { score, entered })?
+        } else if is_changed {
+            curved_at_level_10(view, plan, &before, score)?
+        } else {
+            before.clone()
+        };
+        if (after.entered_score, after.points_deducted) == (before.entered_score, before.points_deducted) {
             plan.unchanged += 1;
             continue;
         }
-        grade::check_score(&assignment, score)?;
-        // The rule applies to the final score, so the late deduction is preserved. An automatic score for missing work
-        // stays marked as automatic, so that the score is removed if the work is no longer missing.
-        let automatic = before.automatic && before.attempt == 0;
-        let (mut entered_score, mut frozen) = (score + before.points_deducted, before.frozen);
-        if grade::follows_rules(&before) && before.attempt > 0 && is_late(view, &before)? {
-            // The late deduction may depend on the entered score, so search for an entered score that leaves `score`
-            // after the deduction. If there is none, freeze the grade with its current deduction.
-            let found = settle::score_before_deduction(view, &plan.access.course, &assignment, &before, score)?;
-            frozen = found.is_none().then(FrozenRecord::default);
-            entered_score = found.unwrap_or(entered_score);
-        }
-        // A floor or a cap must still hold if the lateness is forgiven later, so it reduces the deduction instead.
-        let limit = if is_floor { Some(score) } else { curve.max_score.filter(|_| has_causes) };
-        if let Some(limit) = limit.map(|it| it.max(score).max(before.entered_score)).filter(|it| *it < entered_score) {
-            entered_score = limit;
-            frozen = frozen.or(Some(FrozenRecord::default()));
-        }
-        // A floor is no adjustment, which would be added to later rubric scores.
-        let by_rubric = before.by_rubric && !is_floor;
-        let points_deducted = entered_score - score;
-        let quiz_curve = curves::after_curve(&assignment, &before, entered_score, curve.max_score)
-            .filter(|_| has_causes && !is_floor);
-        let grade =
-            GradeRecord { entered_score, points_deducted, automatic, frozen, by_rubric, quiz_curve, ..before.clone() };
-        add_change(view, plan, user_id, Some(before), grade)?;
+        // An automatic score for missing work stays marked as automatic, so that the score is removed if the work is no
+        // longer missing.
+        let after = GradeRecord { automatic: before.automatic && before.attempt == 0, ..after };
+        add_change(view, plan, user_id, Some(before), after)?;
     }
     Ok(())
+}
+
+/// What a curve makes of one grade.
+#[derive(Clone, Copy)]
+struct Target {
+    /// The curved score after the late deduction.
+    score: i64,
+    /// The curved score before the late deduction.
+    entered: i64,
+}
+
+/// Curves one grade. The entered score stays the grader's number plus the curve, because it counts again if the lateness
+/// is forgiven. If the late rule then leaves less than the target, the deduction is reduced and the grade is frozen.
+fn curved(view: &View<'_>, plan: &Plan, before: &GradeRecord, curve: &Curve, target: Target) -> Result<GradeRecord> {
+    let course = &plan.access.course;
+    let assignment = &plan.assignments[0];
+    let is_priced = grade::follows_rules(before) && before.attempt > 0 && is_late(view, before)?;
+    let gain = target.score - grade::score(before);
+    let entered = match curve.rule {
+        Rule::Add(_) | Rule::AtLeast(_) => target.entered,
+        // A factor moves the entered score by at least the gain, and by at most that factor.
+        Rule::Highest(_) | Rule::Mean(_) if is_priced && gain != 0 => {
+            let moved = before.entered_score + gain;
+            let exact = settle::score_before_deduction(view, course, assignment, before, target.score)?;
+            exact.unwrap_or(target.entered).clamp(moved.min(target.entered), moved.max(target.entered))
+        }
+        Rule::Highest(_) | Rule::Mean(_) => before.entered_score + gain,
+    };
+    let max_score = curve.max_score.unwrap_or(grade::max_score(assignment)).max(before.entered_score);
+    let entered_score = entered.min(max_score).max(target.score);
+    let mut after = GradeRecord { entered_score, points_deducted: entered_score - target.score, ..before.clone() };
+    if is_priced && (gain != 0 || entered_score != before.entered_score) {
+        let typed = GradeRecord { automatic: false, grader_user_id: view.actor.user_id().into(), ..after.clone() };
+        let priced = settle::derived(view, course, assignment, typed, Cause::Grader)?;
+        match priced.filter(|it| it.frozen.is_none() && it.points_deducted <= after.points_deducted) {
+            Some(priced) => after.points_deducted = priced.points_deducted,
+            None => after.frozen = Some(FrozenRecord::default()),
+        }
+    }
+    // A floor is no adjustment, which would be added to later rubric scores.
+    let is_floor = matches!(curve.rule, Rule::AtLeast(_));
+    let quiz_curve = curves::after_curve(assignment, before, entered_score, curve.max_score).filter(|_| !is_floor);
+    Ok(GradeRecord { by_rubric: before.by_rubric && !is_floor, quiz_curve, ..after })
+}
+
+/// Curves one grade below feature level 11: searches for an entered score that leaves `score` after the deduction. If
+/// there is none, freezes the grade with its current deduction.
+fn curved_at_level_10(view: &View<'_>, plan: &Plan, before: &GradeRecord, score: i64) -> Result<GradeRecord> {
+    let mut after = GradeRecord { entered_score: score + before.points_deducted, ..before.clone() };
+    if grade::follows_rules(before) && before.attempt > 0 && is_late(view, before)? {
+        let found = settle::score_before_deduction(view, &plan.access.course, &plan.assignments[0], before, score)?;
+        after.frozen = found.is_none().then(FrozenRecord::default);
+        after.entered_score = found.unwrap_or(after.entered_score);
+    }
+    Ok(GradeRecord { points_deducted: after.entered_score - score, ..after })
 }
 
 /// Returns true if the graded attempt was late according to its receipt.

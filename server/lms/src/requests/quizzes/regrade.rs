@@ -42,7 +42,7 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
     };
     let regrade = validate_regrade(tx, &access.course, request.regrade.clone().unwrap_or_default())?;
     let before = audit_text(&quiz::regrades_of(&quiz, regrade.item));
-    record_regrade(&mut quiz, regrade.clone());
+    record_regrade(&mut quiz, regrade.clone(), levels::has_score_causes(&*tx.store)?);
     let after = audit_text(&quiz::regrades_of(&quiz, regrade.item));
     tx.put(tables::Quizzes, key2(&quiz.course_id, &quiz.assignment_id), &quiz);
     let entry = audit::Entry {
@@ -174,9 +174,10 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
     }
     if rule != RegradeRule::AlsoRight {
         let has_no_answers = regrade.options.is_empty() && regrade.text.is_empty();
+        let version = if levels::has_score_causes(&*tx.store)? { item.version } else { 0 };
         return match rule {
             RegradeRule::Unspecified => refuse(because::no_regrade_rule()),
-            _ if has_no_answers => Ok(ItemRegrade { version: 0, ..regrade }),
+            _ if has_no_answers => Ok(ItemRegrade { version, ..regrade }),
             _ => refuse(because::answers_without_also_right()),
         };
     }
@@ -202,13 +203,21 @@ fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade
     refuse(refusal)
 }
 
-/// Adds a regrade to the quiz, replacing earlier regrades of the same question. As an exception, an `AlsoRight` regrade
-/// keeps earlier `AlsoRight` and `NewKey` regrades.
-fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade) {
-    let adds = regrade.rule() == RegradeRule::AlsoRight;
-    quiz.regrades.retain(|it| {
-        it.item != regrade.item || (adds && matches!(it.rule(), RegradeRule::AlsoRight | RegradeRule::NewKey))
-    });
+/// Adds a regrade to the quiz. A question has a key and a rule, and a regrade replaces one of them. Accepted answers add
+/// up. `None` takes back the rule, or the key if there is no rule.
+///
+/// Unless `keeps_key_apart` is set, as it is from feature level 11, only `AlsoRight` keeps any earlier regrade.
+fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade, keeps_key_apart: bool) {
+    let is_key = |it: &ItemRegrade| it.rule() == RegradeRule::NewKey;
+    let has_rule = quiz.regrades.iter().any(|it| it.item == regrade.item && !is_key(it));
+    let stays = |old: &ItemRegrade| match regrade.rule() {
+        RegradeRule::AlsoRight => is_key(old) || old.rule() == RegradeRule::AlsoRight,
+        _ if !keeps_key_apart => false,
+        RegradeRule::NewKey => !is_key(old),
+        RegradeRule::None => is_key(old) && has_rule,
+        _ => is_key(old),
+    };
+    quiz.regrades.retain(|it| it.item != regrade.item || stays(it));
     if regrade.rule() != RegradeRule::None && !quiz.regrades.contains(&regrade) {
         quiz.regrades.push(regrade);
     }

@@ -229,7 +229,9 @@ impl<'a> Comparison<'a> {
             let (old, new) = (old_row.cell(assignment.number), new_row.cell(assignment.number));
             let (possible_before, possible_after) = (*possible_before, points_possible(assignment));
             let key = key2(&assignment.assignment_id, user_id);
+            // A rubric scales typed scores itself.
             if possible_before != possible_after
+                && !assignment.rubric
                 && let Some(grade) = store.record(tables::Grades, &key)?
             {
                 response.typed_scores += u32::from(grade::is_typed(store, assignment, &grade)?);

@@ -11,7 +11,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::assignment::{self, points_possible};
 use crate::records::quizzes::quiz;
 use crate::records::rubric;
-use crate::rules::rubrics::rescoring;
+use crate::rules::rubrics::{rescoring, typed_scores};
 use crate::rules::{audit, settle, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, check_revision, refuse};
@@ -73,9 +73,15 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
             before.criteria.into_iter().map(points).collect()
         },
     };
+    let typed = typed_scores::find(&*tx.store, &assignment, former_points)?;
+    if !typed.is_empty() {
+        access.require_instructor()?;
+        typed_scores::save(tx, &access.course, &assignment, &typed, &rescore)?;
+    }
     let rescored = rescoring::rescore_batch(tx, &access.course, &assignment, &rubric, &rescore)?;
     let rubric = Some(rubric::to_proto(&access, &assignment, rubric));
-    Ok(v1::SetRubricResponse { rubric, changed: rescored.changed, more: rescored.more })
+    let changed = rescored.changed.saturating_add(u32::try_from(typed.len()).unwrap_or(u32::MAX));
+    Ok(v1::SetRubricResponse { rubric, changed, more: rescored.more })
 }
 
 /// Updates the assignment's points and rubric flag to match the rubric, and emits change events. Returns the former

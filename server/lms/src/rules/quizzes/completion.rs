@@ -9,6 +9,7 @@
 //! A later attempt or a regrade never overwrites a grade that was set by hand. The work goes back into the grading
 //! queue instead.
 
+use lectern_grading::quiz::covers_version;
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptQuestionRecord, CourseRecord, QuizAttemptRecord, QuizRecord, SubmissionRecord,
 };
@@ -65,7 +66,7 @@ pub(crate) fn score_attempt(store: &dyn Store, quiz: &QuizRecord, attempt: &mut 
         let (item, keyed) = regrade::answer_key(store, quiz, question)?;
         let text = question.answer.as_ref().map_or("", |answer| &answer.text);
         let regrades = regrade::of_question(store, quiz, &keyed, &item)?;
-        let regrades: Vec<_> = regrades.iter().collect();
+        let regrades: Vec<_> = regrades.iter().filter(|it| covers_version(it, question.version)).collect();
         let typed = score::TypedAnswer { text, with_lookalikes };
         let mark = score::mark(&item, &score::chosen_positions(&keyed), typed, question.points, &regrades);
         (question.score, question.right, question.dropped) = (mark.score, mark.right, mark.dropped);
@@ -145,17 +146,18 @@ fn submit(
     attempt: &QuizAttemptRecord,
     ended: i64,
 ) -> Result<()> {
-    let dates = time::dates_for_lateness(&*tx.store, course, assignment, attempt, ended)?;
+    let submitted_at_ms = time::submitted_at(&*tx.store, course, assignment, attempt, ended)?;
+    let dates = time::dates_for_lateness(&*tx.store, course, assignment, attempt, submitted_at_ms)?;
     let text = format_answers(&attempt.questions);
     let submission = SubmissionRecord {
         submission_id: tx.ids.next_id(),
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         submitter: Some(by_user(&attempt.user_id)),
-        submitted_at_ms: ended,
+        submitted_at_ms,
         stamped_at_ms: tx.now_ms(),
         due_at_ms: dates.due_at_ms,
-        late: dates.is_late(ended),
+        late: dates.is_late(submitted_at_ms),
         text_digest: text_digest(&text),
         text,
         idempotency_key: tx.idempotency_key.clone(),

@@ -5,3 +5,4 @@
 pub(crate) mod marking;
 pub(crate) mod rescoring;
 pub(crate) mod score;
+pub(crate) mod typed_scores;

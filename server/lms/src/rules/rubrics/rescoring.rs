@@ -10,7 +10,6 @@ use lectern_proto::internal::v1::{
 };
 
 use crate::access::context::Tx;
-use crate::records::assignment::points_possible;
 use crate::records::{anonymous, effective_attempt, grade, rubric};
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
@@ -19,7 +18,7 @@ use crate::rules::{checks, schedule, settle};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::trail;
-use crate::store::{Order, Store as _, StoreExt, levels, lookup, tables};
+use crate::store::{Order, Store, StoreExt, levels, lookup, tables};
 
 /// The maximum number of markings per batch.
 const BATCH: usize = 200;
@@ -58,11 +57,7 @@ pub(crate) fn rescore_batch(
     let prefix = key1(&assignment.assignment_id);
     let size = tx.store.batch_size(BATCH);
     let rows = tx.store.records(tables::Markings, &prefix, after, Order::Ascending, size)?;
-    let username = lookup::person(&*tx.store, &job.actor_user_id)?.username;
-    let reason = match &*job.reason {
-        "" => trail::rubric_changed_by(&username),
-        reason => trail::rubric_changed_because(&username, &reason),
-    };
+    let reason = reason(&*tx.store, job)?;
     let mut changed = 0;
     let mut markings: Vec<&MarkingRecord> = rows.iter().map(|(_, marking)| marking).collect();
     if anonymous::is_active(assignment) {
@@ -80,6 +75,15 @@ pub(crate) fn rescore_batch(
         follow_points(tx, job)?;
     }
     Ok(Rescored { changed, more, scanned: rows.len() })
+}
+
+/// Returns the reason that the audit trail gives for each changed grade.
+pub(super) fn reason(store: &dyn Store, job: &ScheduledRescore) -> Result<Words> {
+    let username = lookup::person(store, &job.actor_user_id)?.username;
+    Ok(match &*job.reason {
+        "" => trail::rubric_changed_by(&username),
+        reason => trail::rubric_changed_because(&username, &reason),
+    })
 }
 
 /// Queues the recalculation for the assignment's new points. It comes last, because it would otherwise take the new
@@ -131,10 +135,8 @@ fn rescore(
         if !complete {
             return detach(tx, assignment, typed, before, marking).map(|()| false);
         }
-        // A person set this total, so it keeps its share of the points, whatever the criteria now add up to.
-        let total = score::total_of(typed);
-        let scaled = job.former_points.and_then(|former| points::share(total, former, points_possible(assignment)));
-        marking.adjustment = scaled.unwrap_or(total) - points;
+        // A person set this total, so it stays whatever the criteria now add up to. `typed_scores.rs` has scaled it.
+        marking.adjustment = score::total_of(typed) - points;
     }
     let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
     let mut grade_changes = match rubric_grade {

@@ -15,7 +15,7 @@ use lectern_proto::v1::{CourseState, EventKind};
 use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::{absence, anonymous, assignment, dates};
+use crate::records::{absence, allowances, anonymous, assignment, dates};
 use crate::rules::schedule;
 use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
@@ -23,7 +23,7 @@ use crate::rules::settle::team_limits::{self, TeamLimits};
 use crate::rules::settle::write::{self, Summary};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
 /// The size of the first batch, which runs as part of the command that changed the rules. A small course fits in it.
 const FIRST_BATCH: BatchSize = BatchSize { students: 250, work: 500 };
@@ -62,6 +62,20 @@ pub(crate) fn late_rules_changed(
     students: Option<&BTreeSet<String>>,
 ) -> StoreResult<()> {
     queue(tx, ScheduledRecalculation { skip_on_time: true, ..job(course_id) }, students)
+}
+
+/// Queues a recalculation of late work after excuses from an assignment have changed, because an excuse refunds what a
+/// student paid for an extension.
+pub(crate) fn excuses_changed(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    students: Option<&BTreeSet<String>>,
+) -> StoreResult<()> {
+    if tx.context.feature_level < levels::TRUE_BALANCES {
+        return Ok(());
+    }
+    let payers = allowances::payers(&*tx.store, assignment, students)?;
+    late_rules_changed(tx, &assignment.course_id, Some(&payers))
 }
 
 /// Queues a recalculation after an assignment's points possible have changed. `former_points` is the old value.

@@ -1,14 +1,15 @@
 //! Imports, curves and undo, where they meet late work and automatic scores.
 
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, change_grades_request::What, grade_rule::How};
 
-use super::fixture::{apply, comment, daily, new_rubric, score, send, set_grade, update};
+use super::fixture::{apply, comment, daily, mark, new_rubric, post, score, send, set_grade, update};
 use super::tests::{both, late_class, rule};
 use crate::fixture::{Class, HOUR_MS};
 use crate::requests::bulk;
 use crate::requests::checks::fixture::{CheckFixture, graded};
-use crate::requests::rubrics::fixture::RubricFixture;
+use crate::requests::rubrics::fixture::{RubricFixture, criteria, criterion};
 
 fn file(points: i64) -> What {
     What::Csv(format!("student,score\nada,{points}\n").into())
@@ -110,4 +111,50 @@ fn total_of_removed_rubric_can_be_scaled() {
     assert_eq!(apply(class, |class| update(class, "hw1", false, |it| it.points_possible = 50 * POINT)).typed_scores, 1);
     send(class, rule(How::ScaleFrom(10 * POINT)));
     assert_eq!(score(class, "hw1", "ada"), Some((50, false)));
+}
+
+/// No entered score leaves 1 after this deduction, except one far above the grader's.
+#[test]
+fn curve_on_late_zero_keeps_the_given_score() {
+    let mut class = Class::new();
+    class.set_policy(daily(50, 0)).unwrap();
+    class.assignment("hw1", 10, |it| it.post_manually = false);
+    class.advance(100 * HOUR_MS);
+    class.submit("ada", "hw1", "late", "").unwrap();
+    set_grade(&mut class, "hw1", "ada", 1, 6, false);
+    class.curve("hw1", 1);
+    assert_eq!(score(&class, "hw1", "ada"), Some((1, true)));
+    let due_at_ms = Some(class.world.now_ms + HOUR_MS);
+    apply(&mut class, |class| update(class, "hw1", false, |it| it.due_at_ms = due_at_ms));
+    assert_eq!(score(&class, "hw1", "ada"), Some((7, false)));
+}
+
+#[test]
+fn first_rubric_scales_typed_scores() {
+    let mut class = Class::new();
+    class.assignment("hw1", 100, |it| it.post_manually = false);
+    class.submit("ada", "hw1", "work", "").unwrap();
+    set_grade(&mut class, "hw1", "ada", 1, 80, false);
+    let request = v1::SetRubricRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        criteria: criteria(),
+        ..Default::default()
+    };
+    class.world.expect_refusal("tom", Body::SetRubric(request.clone()));
+    assert_eq!(class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(request)).unwrap().changed, 1);
+    assert_eq!(score(&class, "hw1", "ada"), Some((8, false)));
+}
+
+#[test]
+fn new_criterion_freezes_a_posted_share_until_it_is_scored() {
+    let mut fixture = RubricFixture::new();
+    fixture.mark_all("ada");
+    post(&mut fixture.class, "hw1");
+    let mut more = criteria();
+    more.push(criterion("proof", 4, v1::Scoring::One, &[]));
+    fixture.set("ines", more, 1).unwrap();
+    assert_eq!(score(&fixture.class, "hw1", "ada"), Some((14, true)));
+    mark(&mut fixture.class, "hw1", "proof", 3, "");
+    assert_eq!(score(&fixture.class, "hw1", "ada"), Some((13, false)));
 }

@@ -18,7 +18,7 @@ use crate::records::checks::{checker, of_attempt, share};
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz, time, written};
-use crate::records::{audience, dates, grade, late_rules, policy, team_dates};
+use crate::records::{audience, dates, grade, group, late_rules, policy, team_dates};
 use crate::rules::checks::scores;
 use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
@@ -419,7 +419,11 @@ impl<'a> Facts<'a> {
     /// curve) has adjusted it.
     fn add_missing(&mut self, view: &View<'_>, rules: &Rules<'_>, user_id: &str, work: &mut Work) -> Result<()> {
         let Some(settings) = &self.assignment.settings else { return Ok(()) };
-        let by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));
+        let mut by_policy = rules.policy.missing_percent.map(|percent| percent_to_score(percent, work.possible));
+        if by_policy > Some(0) && rules.has_causes && group::is_bonus(view.store, self.assignment)? {
+            // The policy softens the loss for required work. Skipping optional work loses nothing.
+            by_policy = Some(0);
+        }
         if let Some(grade) = self.record()
             && let dates = dates::effective(view.store, rules.course, self.assignment, user_id)?
             && dates.is_missing(settings, view.now_ms)

@@ -240,14 +240,30 @@ impl<'a> Student<'a> {
     fn falls(&self, at: usize, outcome: &Outcome) -> bool {
         let work = &self.works[at];
         let stored = self.cells[at].stored_score().filter(|_| work.frozen.is_none());
-        stored.is_some_and(|stored| derive::falls((stored, self.former_points[at]), (outcome.score, work.possible)))
+        let Some(stored) = stored else { return false };
+        // Scaling and deductions are both rounded, so tolerate a difference of 1 in the last digit.
+        let loses_share = self.keeps_share(at)
+            && self.frozen_score(at).zip(outcome.score).is_some_and(|(kept, new)| new.points() < kept.points() - 1);
+        loses_share || derive::falls((stored, self.former_points[at]), (outcome.score, work.possible))
+    }
+
+    /// Returns true if a rubric has changed the points of a person's score. Nobody scales such a score later, so it is
+    /// its share of the points that must not fall.
+    fn keeps_share(&self, at: usize) -> bool {
+        let facts = &self.cells[at];
+        let (former, possible) = (self.former_points[at], self.works[at].possible);
+        self.has_causes
+            && facts.assignment.rubric
+            && former != possible
+            && former.min(possible) > 0
+            && facts.stored_score().is_some_and(|stored| stored.source == Source::Person)
     }
 
     /// Returns the score that a grade keeps when it is frozen. If the points possible have changed, the score is scaled
-    /// to match, unless it came from a person or a quiz.
+    /// to match. A quiz's score is not, and a person's score only if a rubric changed the points.
     fn frozen_score(&self, at: usize) -> Option<Score> {
         let stored = self.cells[at].stored_score()?;
-        if matches!(stored.source, Source::Person | Source::Quiz) {
+        if matches!(stored.source, Source::Person | Source::Quiz) && !self.keeps_share(at) {
             return Some(stored);
         }
         let scale = |score| points::share(score, self.former_points[at], self.works[at].possible).unwrap_or(score);

@@ -353,7 +353,10 @@ impl<'a> Writer<'_, 'a> {
         };
         let mut after = priced(before.clone());
         if self.work.frozen.is_some() {
-            after.frozen = Some(frozen_mark(tx, before));
+            // If the frozen score was scaled, remember the rubric's total behind it.
+            let total = (before.by_rubric && score.entered != before.entered_score).then_some(before.entered_score);
+            let mark = frozen_mark(tx, before);
+            after.frozen = Some(FrozenRecord { rubric_score: mark.rubric_score.or(total), ..mark });
         }
         after.unscaled = match self.protected_points {
             Some(points_possible) if grade::is_typed(&*tx.store, self.facts.assignment, before)? => {

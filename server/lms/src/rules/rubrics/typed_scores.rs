@@ -1,0 +1,76 @@
+//! Scales the scores that people typed, imported or curved when a rubric changes the assignment's points.
+
+use lectern_grading::points;
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, ScheduledRescore};
+
+use crate::access::context::Tx;
+use crate::records::assignment::points_possible;
+use crate::records::origin::Origin;
+use crate::records::{anonymous, grade};
+use crate::rules::grading::Report;
+use crate::rules::rubrics::{rescoring, score};
+use crate::rules::settle::{self, Cause};
+use crate::store::keys::key1;
+use crate::store::refusal::Result;
+use crate::store::{Store, limits, lookup, paging, tables};
+
+/// A typed grade, and its score out of the new points.
+pub(crate) struct Scaled {
+    before: GradeRecord,
+    score: i64,
+}
+
+/// Returns the typed grades that need another score to keep their share, now that the points are no longer `former`.
+pub(crate) fn find(store: &dyn Store, assignment: &AssignmentRecord, former: Option<i64>) -> Result<Vec<Scaled>> {
+    let possible = points_possible(assignment);
+    let mut found = Vec::new();
+    let Some(former) = former.filter(|_| possible > 0) else { return Ok(found) };
+    paging::each(store, tables::Grades, &key1(&assignment.assignment_id), limits::STUDENTS_COUNTED, |before| {
+        // A score that was never scaled is right again if the points that it was typed for return.
+        if Origin::of(&before) == Origin::Typed && grade::unscaled_deduction(&before, possible).is_none() {
+            let total = score::total_of(&before);
+            let scaled = points::share(total, former, possible).filter(|scaled| *scaled != total);
+            found.extend(scaled.map(|scaled| Scaled { before, score: scaled.min(grade::max_score(assignment)) }));
+        }
+        Ok(())
+    })?;
+    if anonymous::is_active(assignment) {
+        anonymous::shuffle(store, assignment, &mut found, |it| &it.before.user_id)?;
+    }
+    Ok(found)
+}
+
+/// Stores the scaled scores. It does so at once, because a later batch couldn't tell which points a score is out of.
+pub(crate) fn save(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    grades: &[Scaled],
+    job: &ScheduledRescore,
+) -> Result<()> {
+    let reason = rescoring::reason(&*tx.store, job)?;
+    for Scaled { before, score } in grades {
+        if before.points_possible.is_none() {
+            // A grade from below feature level 10 doesn't record its points, and keeps its deduction.
+            let frozen = Some(FrozenRecord::default());
+            let dated = GradeRecord { points_possible: job.former_points, frozen, ..before.clone() };
+            settle::put_grade(tx, assignment, Some(before), &dated, Cause::Details)?;
+        }
+        let scaled = GradeRecord {
+            entered_score: *score,
+            revision: before.revision + 1,
+            given_revision: None,
+            restored_revision: None,
+            graded_at_ms: tx.now_ms(),
+            given_at_ms: Some(grade::given_at_ms(before)),
+            adjusted_by_user_id: job.actor_user_id.clone(),
+            unscaled: None,
+            ..before.clone()
+        };
+        let after = settle::enter(tx, course, assignment, scaled, Cause::of_rules(job.lower))?;
+        let student = lookup::person(&*tx.store, &before.user_id)?;
+        let report = Report { student: &student, action: "grade.rubric", reason: &reason };
+        report.write(tx, course, assignment, Some(before), &after)?;
+    }
+    Ok(())
+}
