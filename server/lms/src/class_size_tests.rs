@@ -37,7 +37,8 @@ fn class_of(students: usize) -> Class {
         class.world.enroll(&class.course_id, &user_id, EnrollmentType::Student);
         class.submit(&name, "hw1", "my work", "").unwrap();
         class.world.run::<()>(&name, command!(MarkOpened, MarkOpenedRequest { material: "notes" })).unwrap();
-        let grade = command!(SetGrade, SetGradeRequest { assignment: "hw1", user: name, score: 7 * POINT });
+        let grade =
+            command!(SetGrade, SetGradeRequest { assignment: "hw1", user: name, attempt: 1_u32, score: 7 * POINT });
         class.world.run::<()>("ines", grade).unwrap();
     }
     class.advance(0);
@@ -58,6 +59,7 @@ fn update_assignment(class: &Class, slug: &str, change: impl FnOnce(&mut v1::Ass
 struct Meter {
     class: Class,
     rows: Vec<(&'static str, usize)>,
+    refused: Vec<String>,
 }
 
 impl Meter {
@@ -65,7 +67,7 @@ impl Meter {
     fn run(&mut self, name: &'static str, who: &str, body: Body) {
         let world = &mut self.class.world;
         world.store.probe.take_rows();
-        world.run::<()>(who, body).unwrap_or_else(|reason| panic!("{name} was refused: {reason}"));
+        self.refused.extend(world.run::<()>(who, body).err().map(|reason| format!("{name}: {reason}")));
         let mut rows = world.store.probe.take_rows();
         while jobs::next_due(&world.store).unwrap().is_some_and(|due_ms| due_ms <= world.now_ms) {
             world.run::<()>("", Body::Advance(Advance::default())).unwrap();
@@ -131,7 +133,11 @@ impl Meter {
     }
 
     fn grades(&mut self) {
-        self.run("grade", "ines", command!(SetGrade, SetGradeRequest { assignment: "hw1", user: "ada", score: POINT }));
+        self.run(
+            "grade",
+            "ines",
+            command!(SetGrade, SetGradeRequest { assignment: "hw1", user: "ada", attempt: 1_u32, score: POINT }),
+        );
         let postpone = |user: &str| {
             let assignments = vec!["hw1".to_owned()];
             command!(PostponeDates, PostponeDatesRequest { assignments: assignments, user: user, seconds: 60_u32 })
@@ -153,11 +159,12 @@ impl Meter {
 }
 
 fn rows_by_command(students: usize) -> Vec<(&'static str, usize)> {
-    let mut meter = Meter { class: class_of(students), rows: Vec::new() };
+    let mut meter = Meter { class: class_of(students), rows: Vec::new(), refused: Vec::new() };
     meter.students();
     meter.content();
     meter.people();
     meter.grades();
+    assert!(meter.refused.is_empty(), "refused: {:?}", meter.refused);
     meter.rows
 }
 

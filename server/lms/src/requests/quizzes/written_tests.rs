@@ -120,9 +120,9 @@ fn blank_or_regraded_essay_needs_no_grading() {
 }
 
 /// Every attempt that can affect the grade must be scored. The quiz's `KeepScore` setting decides which attempts those
-/// are.
+/// are. Until then, the attempts that are scored give the grade.
 #[test]
-fn grade_waits_for_all_relevant_attempts() {
+fn work_stays_queued_until_all_relevant_attempts_are_scored() {
     for (keep, first, score) in [(KeepScore::Highest, 1, 4), (KeepScore::Latest, 2, 2), (KeepScore::Average, 1, 3)] {
         let mut exam = exam(keep);
         let ada = exam.class.ada.clone();
@@ -132,7 +132,8 @@ fn grade_waits_for_all_relevant_attempts() {
             |exam: &Exam| crate::records::effective_attempt::attempt(&exam.class.world.store, &exam.id, &ada).unwrap();
         assert_eq!(counted(&exam), first, "{keep:?}");
         for attempt in first..=2 {
-            assert!(needs_grading(&exam) && exam.grade(&ada).is_none(), "{keep:?}");
+            let so_far = exam.grade(&ada).map(|grade| grade.entered_score);
+            assert_eq!((needs_grading(&exam), so_far), (true, (attempt > first).then_some(4 * POINT)), "{keep:?}");
             mark(&mut exam, attempt, &[essay(2, 0)]).unwrap();
         }
         assert_eq!((exam.grade(&ada).unwrap().entered_score, needs_grading(&exam)), (score * POINT, false), "{keep:?}");
