@@ -7,7 +7,9 @@ use std::fmt;
 
 use lectern_grading::points;
 use lectern_lms::Table;
-use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord, GradeRecord, SubmissionRecord, TeamRecord};
+use lectern_proto::internal::v1::{
+    AssignmentRecord, EnrollmentRecord, GradeRecord, MarkingRecord, SubmissionRecord, TeamRecord,
+};
 use lectern_proto::v1::{AssignmentSettings, EnrollmentState, EnrollmentType, SubmissionType};
 
 use crate::class::{LIMITED_TA, Name, STUDENTS};
@@ -212,11 +214,13 @@ impl Term {
 
     /// Returns the team that was graded for work without a submission.
     fn graded_team(&self, cell: Cell) -> Option<Vec<Name>> {
-        let ids = self.records_of::<GradeRecord>(Table::Grades, cell).pop()?.member_user_ids;
-        (!ids.is_empty()).then(|| ids.iter().filter_map(|id| self.ids.student(id)).collect())
+        let graded = self.records_of::<GradeRecord>(Table::Grades, cell).into_iter().map(|it| it.member_user_ids);
+        let marked = self.records_of::<MarkingRecord>(Table::Markings, cell).into_iter().map(|it| it.member_user_ids);
+        let ids = graded.chain(marked).find(|ids| !ids.is_empty())?;
+        Some(ids.iter().filter_map(|id| self.ids.student(id)).collect())
     }
 
-    fn current_team(&self, user: Name) -> Vec<Name> {
+    pub fn current_team(&self, user: Name) -> Vec<Name> {
         let mut teams = self.records::<TeamRecord>(Table::Teams, &[]).into_iter().map(|it| it.member_user_ids);
         let ids = teams.find(|ids| ids.contains(&self.ids.users[user]));
         ids.map_or(vec![user], |ids| ids.iter().filter_map(|id| self.ids.student(id)).collect())

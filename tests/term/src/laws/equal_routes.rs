@@ -126,7 +126,9 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         term.with(command!(SetGrade { assignment, user, score: term.settings(assignment)?.points_possible }))
     };
     let teammate = after.coauthors(cell, after.attempts(cell).pop()?.attempt).into_iter().find(|it| *it != user);
-    if let Some(other) = teammate.and_then(|it| before.after(it, step.body.clone())) {
+    if let Some(other) = teammate.and_then(|it| before.after(it, step.body.clone()))
+        && !super::teams::spares_finished_work(judge, before, [after, &other], cell)
+    {
         judge.same_scores("teammate", &graded(after)?, &graded(&other)?);
     }
     let delay_ms = judge.dice.pick(&[0, 2 * DAY_MS]);
@@ -140,7 +142,9 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let team = || after.teammates(user).into_iter().map(|user| Cell { assignment, user });
     let is_pinned = team().any(|cell| client::counted(after, cell) < client::counted(&other, cell))
         && team().any(|cell| before.grade(cell).is_some_and(|it| it.posted));
-    if judge.except(is_pinned, "once a grade is posted, a new attempt counts only if the staff enter or choose it") {
+    if judge.except(is_pinned, "once a grade is posted, a new attempt counts only if the staff enter or choose it")
+        || super::teams::spares_finished_work(judge, before, [after, &other], cell)
+    {
         return None;
     }
     judge.same_scores(

@@ -17,6 +17,7 @@ mod reach;
 mod repetition;
 mod round_trip;
 mod secrecy;
+mod teams;
 
 use std::fmt::{self, Debug};
 use std::rc::Rc;
@@ -163,6 +164,7 @@ pub(crate) fn checks() -> impl Iterator<Item = (Law, &'static Check)> {
     Law::value_variants()
         .iter()
         .flat_map(|&law| law.checks().iter().map(move |check| (law, check)))
+        .chain(teams::CHECKS.iter().map(|(law, check)| (*law, check)))
         .chain(detours::CHECKS.iter().map(|(law, check)| (*law, check)))
 }
 
