@@ -12,7 +12,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::gradebook_rows::Row;
-use crate::records::quizzes::attempt;
+use crate::records::quizzes::{attempt, quiz};
 use crate::records::{
     anonymous, assigned_grader, audience, dates, grade, lateness, line_comments, marking, team, upload,
 };
@@ -107,7 +107,7 @@ pub fn to_proto(
         late_days: if is_anonymous && levels::has_score_causes(view.store)? {
             0
         } else {
-            late_days_used(view.store, assignment, &record)?
+            late_days_used(view, access, assignment, &record)?
         },
         by_staff,
         team: anonymous::team(view, access, assignment, user_id, Some(&record))?,
@@ -136,15 +136,23 @@ pub fn to_proto(
 
 /// Returns the late days that an attempt takes from the student's balance. The record also holds days that only lower
 /// the deduction of a superseded or excused attempt, and those would reveal an unposted score.
-fn late_days_used(store: &dyn Store, assignment: &AssignmentRecord, record: &SubmissionRecord) -> StoreResult<u32> {
-    if record.late_days == 0 || !levels::has_score_causes(store)? {
+///
+/// While a student may not know which attempt of a quiz counts, the days are shown with the latest attempt.
+fn late_days_used(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+    record: &SubmissionRecord,
+) -> Result<u32> {
+    if (record.late_days == 0 && !quiz::is_quiz(assignment)) || !levels::has_score_causes(view.store)? {
         return Ok(record.late_days);
     }
     let user_id = user_of(record.submitter.as_ref());
-    if effective_attempt::attempt(store, &assignment.assignment_id, user_id)? != record.attempt {
+    let counted = effective_attempt::visible(view, access, assignment, user_id)?.submission;
+    if counted.is_none_or(|counted| counted.attempt != record.attempt) {
         return Ok(0);
     }
-    Ok(Row::read(store, &assignment.course_id, user_id)?.cell(assignment.number).late_days)
+    Ok(Row::read(view.store, &assignment.course_id, user_id)?.cell(assignment.number).late_days)
 }
 
 /// Converts a pledge to its API message, including the state of its upload.

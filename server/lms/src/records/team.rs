@@ -227,16 +227,41 @@ pub(crate) fn co_submitters(
     Ok(others)
 }
 
-/// Returns the team that a student's work without a submission belongs to. Once it is graded, new teams don't change it.
+/// Returns the team that a student's work without a submission belongs to. Once it has a grade or a rubric score, new
+/// teams don't change it.
 fn graded_team(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Vec<String>> {
-    let grade = store.record(tables::Grades, &key2(assignment_id, user_id))?.unwrap_or_default();
-    if grade.member_user_ids.is_empty() {
-        return Ok(member_ids(store, assignment_id, user_id)?.into_iter().collect());
+    match stored_team(store, assignment_id, user_id)? {
+        Some(members) => Ok(members),
+        None => Ok(member_ids(store, assignment_id, user_id)?.into_iter().collect()),
     }
-    Ok(grade.member_user_ids)
 }
 
-/// Returns the members to store with a person's grade for this attempt. A submission names its members itself.
+fn stored_team(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<Vec<String>>> {
+    let mut members = store.record(tables::Grades, &key2(assignment_id, user_id))?.unwrap_or_default().member_user_ids;
+    if members.is_empty() {
+        let marking = store.record(tables::Markings, &key3(assignment_id, user_id, 0_u32))?;
+        members = marking.unwrap_or_default().member_user_ids;
+    }
+    Ok((!members.is_empty()).then_some(members))
+}
+
+/// Returns true if a student has work that `other_id` had no part in: the submission that counts, or else work that was
+/// scored without a submission.
+pub(crate) fn has_work_without(
+    store: &dyn Store,
+    assignment_id: &str,
+    user_id: &str,
+    other_id: &str,
+) -> StoreResult<bool> {
+    let authors = match effective_attempt::of(store, assignment_id, user_id)?.submission {
+        Some(submission) => Some(submission.member_user_ids),
+        None => stored_team(store, assignment_id, user_id)?,
+    };
+    Ok(authors.is_some_and(|authors| authors.iter().all(|author| author != other_id)))
+}
+
+/// Returns the members to store with a person's grade or rubric scores for this attempt. A submission names its members
+/// itself.
 pub(crate) fn members_for_grade(
     store: &dyn Store,
     assignment_id: &str,
@@ -294,7 +319,12 @@ pub(crate) fn graded_with(
 
 /// Returns true if the same submission counts for both students, who once submitted together. This stops being true if
 /// one student leaves the team and either of them submits again.
-fn same_submission_counts(store: &dyn Store, assignment_id: &str, user_id: &str, other_id: &str) -> StoreResult<bool> {
+pub(crate) fn same_submission_counts(
+    store: &dyn Store,
+    assignment_id: &str,
+    user_id: &str,
+    other_id: &str,
+) -> StoreResult<bool> {
     let counts = |user_id: &str| -> StoreResult<Option<String>> {
         Ok(effective_attempt::of(store, assignment_id, user_id)?.submission.map(|submission| submission.submission_id))
     };

@@ -1,12 +1,12 @@
 //! Dates for team assignments. If one member gets later dates or extra attempts, the whole team gets them.
 
-use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, SubmissionRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
-use crate::records::team::{member_ids, team_for_assignment};
-use crate::store::{Store, StoreResult};
+use crate::records::team::{self, member_ids, team_for_assignment};
+use crate::store::{Store, StoreResult, levels};
 
 /// A student's dates with and without their team members' extensions.
 ///
@@ -29,32 +29,69 @@ impl Dates {
         let Some(team) = team_for_assignment(store, &assignment.assignment_id, user_id)? else {
             return Ok(Self { team_id: String::new(), of_team, own: of_team });
         };
-        let overrides = extension::of_student(store, assignment, user_id)?;
-        let own = dates::with_override(store, course, assignment, &overrides)?;
-        Ok(Self { team_id: team.team_id, of_team, own })
+        Ok(Self { team_id: team.team_id, of_team, own: own_dates(store, course, assignment, user_id)? })
     }
 
     /// Returns the dates for work submitted by the given team. `team_id` is empty for individual work.
     pub(crate) fn for_submission(&self, team_id: &str) -> &EffectiveDates {
         if team_id == self.team_id { &self.of_team } else { &self.own }
     }
+
+    /// Returns the dates for work that `author_ids` made as the given team. Their extensions move the due date, even if
+    /// the team has changed since. Below feature level 11, the extensions of the team's current members do.
+    pub(crate) fn for_authors(
+        &self,
+        store: &dyn Store,
+        course: &CourseRecord,
+        assignment: &AssignmentRecord,
+        team_id: &str,
+        author_ids: &[String],
+    ) -> StoreResult<EffectiveDates> {
+        if assignment.overrides == 0 || !levels::has_score_causes(store)? {
+            return Ok(*self.for_submission(team_id));
+        }
+        let mut dates = self.own;
+        for author_id in author_ids {
+            let theirs = own_dates(store, course, assignment, author_id)?;
+            dates.due_at_ms = dates.due_at_ms.zip(theirs.due_at_ms).map(|(one, other)| one.max(other));
+        }
+        Ok(dates)
+    }
 }
 
-/// Extends `due_ms` by the extensions of the students who made `submission` together, even if their team has changed
-/// since. `None` means that there is no due date.
-pub(crate) fn due_with_authors(
+/// Returns a student's dates without the extensions of their teammates.
+fn own_dates(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    submission: &SubmissionRecord,
-    mut due_ms: Option<i64>,
-) -> StoreResult<Option<i64>> {
-    for author in submission.member_user_ids.iter().filter(|_| submission.late && assignment.overrides > 0) {
-        let theirs =
-            dates::with_override(store, course, assignment, &extension::of_student(store, assignment, author)?)?;
-        due_ms = due_ms.zip(theirs.due_at_ms).map(|(one, other)| one.max(other));
+    user_id: &str,
+) -> StoreResult<EffectiveDates> {
+    dates::with_override(store, course, assignment, &extension::of_student(store, assignment, user_id)?)
+}
+
+/// Returns the `member_ids` for whom work that `sender_id` submits at `at_ms` counts.
+///
+/// It leaves out members whose own due date has passed, and who already have work without the sender. A new partner's
+/// late submission would otherwise replace that work and its grade.
+pub(crate) fn without_finished(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    sender_id: &str,
+    member_ids: Vec<String>,
+    at_ms: i64,
+) -> StoreResult<Vec<String>> {
+    if member_ids.len() < 2 || !levels::has_score_causes(store)? {
+        return Ok(member_ids);
     }
-    Ok(due_ms)
+    let mut kept = Vec::new();
+    for user_id in member_ids {
+        let is_finished = user_id != sender_id
+            && own_dates(store, course, assignment, &user_id)?.is_late(at_ms)
+            && team::has_work_without(store, &assignment.assignment_id, &user_id, sender_id)?;
+        kept.extend((!is_finished).then_some(user_id));
+    }
+    Ok(kept)
 }
 
 /// Merges a student's extension with their team members' extensions, taking the most generous dates and the most extra

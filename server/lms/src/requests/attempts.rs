@@ -16,7 +16,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
-use crate::store::{Order, StoreExt, decode, levels, lookup, validate};
+use crate::store::{Order, Store, StoreExt, decode, levels, lookup, validate};
 
 /// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {
@@ -132,21 +132,40 @@ pub(crate) fn choose_attempt(
         (tx.actor.user_id().to_owned(), ChosenBy::Unspecified, String::new())
     };
     let choice = Choice { attempt: request.attempt, by, reason };
-    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, &user_id)?;
+    let others = chosen_with(&*tx.store, &access, &assignment.assignment_id, &user_id, &choice)?;
     let counted = choose(tx, &access, &assignment, &user_id, &choice)?;
-    // For a team submission, the choice applies to every member who shares that attempt. A student who has left the
-    // team only chooses for themselves.
-    let attempt = if request.attempt == 0 { attempts } else { request.attempt };
-    let mut others = team::co_submitters(&*tx.store, &assignment.assignment_id, &user_id, attempt)?;
-    let team = team::member_ids(&*tx.store, &assignment.assignment_id, &user_id)?;
-    others.retain(|other| team.contains(other));
     for other in others {
-        if access.sees_user(&*tx.store, &other)? {
-            choose(tx, &access, &assignment, &other, &choice)?;
-        }
+        choose(tx, &access, &assignment, &other, &choice)?;
     }
     let counted = attempt_lock::mark(&*tx.store, &access.course, &assignment, &user_id, tx.now_ms(), counted)?;
     Ok(v1::ChooseAttemptResponse { counted: Some(counted) })
+}
+
+/// Returns the other authors of the chosen attempt for whom the choice applies too.
+///
+/// A student chooses for their current team. The staff also choose for former teammates who still share the work, and
+/// for members in other sections, because the grade will reach those too.
+fn chosen_with(
+    store: &dyn Store,
+    access: &CourseAccess,
+    assignment_id: &str,
+    user_id: &str,
+    choice: &Choice,
+) -> Result<Vec<String>> {
+    let attempt =
+        if choice.attempt == 0 { submission::attempts_used(store, assignment_id, user_id)? } else { choice.attempt };
+    let team = team::member_ids(store, assignment_id, user_id)?;
+    let reaches_authors = choice.by == ChosenBy::Staff && store.feature_level()? >= levels::REACH;
+    let mut others = Vec::new();
+    for other in team::co_submitters(store, assignment_id, user_id, attempt)? {
+        let applies = if reaches_authors {
+            team.contains(&other) || team::same_submission_counts(store, assignment_id, user_id, &other)?
+        } else {
+            team.contains(&other) && access.sees_user(store, &other)?
+        };
+        others.extend(applies.then_some(other));
+    }
+    Ok(others)
 }
 
 /// Returns the id of the student that a staff member is choosing for. Refuses if the student has no such attempt.

@@ -30,7 +30,7 @@ pub(crate) fn create_request(
     let git = pushes::take_pack(tx, work.session.as_ref(), &mut file_ids)?;
     // Record the team's members now. A student who joins the team between now and the request's acceptance didn't
     // contribute to the work.
-    let (team_id, member_user_ids) = team_work::start_team_of(tx, &assignment.assignment_id, &user_id)?;
+    let (team_id, member_user_ids) = team_work::start_team_of(tx, assignment, &user_id, work.at_ms)?;
     let record = ExtensionRequestRecord {
         request_id,
         course_id: assignment.course_id.clone(),
@@ -202,10 +202,10 @@ fn accept(
     let (team_id, member_user_ids) = match &record.team_id {
         Some(team_id) => (team_id.clone(), record.member_user_ids.clone()),
         // Requests stored by older releases have no team recorded, so use the student's current team.
-        None => team_work::start_team_of(tx, &assignment.assignment_id, user_id)?,
+        None => team_work::start_team_of(tx, assignment, user_id, record.offered_at_ms)?,
     };
     let dates = team_dates::Dates::of(&*tx.store, &access.course, assignment, user_id)?;
-    let dates = dates.for_submission(&team_id);
+    let dates = dates.for_authors(&*tx.store, &access.course, assignment, &team_id, &member_user_ids)?;
     stored_files::reassign(tx, &record.file_ids, FileUse::Submission, &assignment.assignment_id)?;
     stored_files::reassign(
         tx,

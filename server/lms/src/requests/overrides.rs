@@ -73,7 +73,22 @@ pub(super) fn set_excused(
     let assignment = assignment::open(&*tx.store, access, assignment_id)?;
     let before = tx.store.record(tables::Overrides, &key2(assignment_id, &student.user_id))?;
     let settings = OverrideSettings { excused, ..before.and_then(|it| it.settings).unwrap_or_default() };
-    write(tx, access, assignment, &Target::Student(student), settings, reason).map(drop)
+    write(tx, access, assignment, &Target::Student(student), settings, &reason).map(drop)
+}
+
+/// Gives a student the due and closing dates of `shared`, which came from a teammate. Keeps the rest of their override.
+pub(super) fn keep_dates(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    assignment_id: &str,
+    student: PersonRef,
+    shared: OverrideSettings,
+) -> Result<()> {
+    let assignment = assignment::open(&*tx.store, access, assignment_id)?;
+    let before = tx.store.record(tables::Overrides, &key2(assignment_id, &student.user_id))?;
+    let own = before.and_then(|it| it.settings).unwrap_or_default();
+    let settings = OverrideSettings { due: shared.due, lock: shared.lock, ..own };
+    write(tx, access, assignment, &Target::Student(student), settings, &trail::kept_from_team()).map(drop)
 }
 
 fn write(
@@ -82,7 +97,7 @@ fn write(
     mut assignment: AssignmentRecord,
     target: &Target,
     settings: OverrideSettings,
-    reason: &str,
+    reason: &dyn Value,
 ) -> Result<v1::SetOverrideResponse> {
     let key = key2(&assignment.assignment_id, target.id());
     let before = tx.store.record(tables::Overrides, &key)?;
@@ -140,7 +155,7 @@ fn write(
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, target.name()),
         before: &audit_text(before.as_ref().and_then(|before| before.settings)),
         after: &audit_text(Some(settings)),
-        reason: &reason,
+        reason,
     };
     audit::write(tx, entry);
     let audience = match target {

@@ -37,6 +37,9 @@ pub(crate) fn set_one_grade(
         let from_file = before.from_file && before.own == request.only_this_student;
         return feedback.save(tx, &GradeRecord { own: request.only_this_student, from_file, ..before.clone() });
     }
+    if before.as_ref().is_some_and(|it| it.own) && !request.only_this_student {
+        marking::rejoin_team(tx, assignment, &student.user_id, attempt)?;
+    }
     let by_rubric = marking::apply_total_score(tx, assignment, &student.user_id, attempt, request)?;
     let given = NewGrade {
         score: request.score,

@@ -12,7 +12,7 @@ use crate::records::allowances::{Account, Book};
 use crate::records::assignment::points_possible;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::late_terms::{payers, submitters};
-use crate::records::{late_rules, policy, time_request};
+use crate::records::{late_rules, policy, team_dates, time_request};
 use crate::rules::settle;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
@@ -51,7 +51,8 @@ pub(crate) fn unpaid_allowance(
         return Ok(None);
     }
     // An excused member must not get a team's late work past the rule.
-    let user_ids = submitters(store, assignment, user_id)?;
+    let members = submitters(store, assignment, user_id)?;
+    let user_ids = team_dates::without_finished(store, course, assignment, user_id, members, at_ms)?;
     if dates.excused && (user_ids.len() == 1 || !levels::has_score_causes(store)?) {
         return Ok(None);
     }
@@ -123,7 +124,12 @@ impl Terms {
             mine.late_days_left = self.account.left(&rule.allowance, None);
             let units = self.account.left_for(record, &rule.allowance);
             all.push(LatePayer { student: Some(lookup::person(store, user_id)?), units });
-            all.extend(payers(store, &self.book, record, &rule, &submitters(store, record, user_id)?[1..])?);
+            // The terms are for late work, so they name the members who would share a submission after the due date.
+            let late_ms = mine.due_at_ms.map_or(0, |due_ms| due_ms + i64::from(course.grace_seconds) * 1000 + 1);
+            let members = submitters(store, record, user_id)?;
+            let members =
+                team_dates::without_finished(store, course, record, user_id, members, late_ms.max(view.now_ms))?;
+            all.extend(payers(store, &self.book, record, &rule, &members[1..])?);
             correct_units(view, course, record, &mut all)?;
         }
         let retake = settings.retake.as_ref().filter(|_| !self.account.has_taken(record));

@@ -8,6 +8,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use crate::access::context::Tx;
 use crate::records::origin::Origin;
 use crate::records::{former_students, grade, team};
+use crate::rules::rubrics::marking;
 use crate::rules::settle::{self, Cause};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreResult, levels};
@@ -47,6 +48,9 @@ pub(crate) fn regroup(
             continue;
         };
         let own = differs_from_team(&*tx.store, &before)?;
+        if before.own && !own {
+            marking::rejoin_team(tx, assignment, &member, before.attempt)?;
+        }
         if own != before.own {
             settle::put_grade(tx, assignment, Some(&before), &GradeRecord { own, ..before.clone() }, Cause::Details)?;
         }

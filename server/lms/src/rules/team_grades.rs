@@ -58,7 +58,11 @@ impl TeamGrade<'_> {
         let theirs = grade::grade(&*tx.store, &self.assignment.assignment_id, user_id)?;
         let base_revision = theirs.as_ref().map_or(0, |it| it.revision);
         let mut request = v1::SetGradeRequest { base_revision, ..self.request.clone() };
-        let is_raise = shared.is_some_and(|shared| request.score >= shared.entered_score);
+        // A lower score with a new waiver is a raise too, if more of it remains.
+        let raises_by_waiver = shared.is_some_and(|it| {
+            request.waive_late && !it.late_waived && (grade::score(it)..it.entered_score).contains(&request.score)
+        });
+        let is_raise = raises_by_waiver || shared.is_some_and(|shared| request.score >= shared.entered_score);
         if let Some(other) = theirs.as_ref().filter(|it| is_raise && it.posted && it.attempt != request.attempt) {
             let new = settle::derived(
                 &tx.view(),
@@ -92,7 +96,8 @@ impl TeamGrade<'_> {
             request.score = request.score.min(highest.unwrap_or(request.score));
         }
         if let Some((_, theirs)) = both.filter(|(_, theirs)| is_raise && theirs.posted) {
-            request.score = request.score.max(theirs.entered_score);
+            request.score =
+                request.score.max(if raises_by_waiver { grade::score(theirs) } else { theirs.entered_score });
         }
         Ok(Some(request))
     }

@@ -8,11 +8,11 @@ use lectern_proto::v1::Counted;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
-use crate::records::{effective_attempt, git_history, submission};
+use crate::records::{effective_attempt, git_history, submission, team_dates};
 use crate::rules::{new_attempt, stored_files};
-use crate::store::keys::key2;
+use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
-use crate::store::{StoreResult, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Adds a submission as the next attempt of the submitter and all their teammates.
 ///
@@ -23,7 +23,9 @@ pub(crate) fn submit(
     submission: SubmissionRecord,
 ) -> Result<(SubmissionRecord, Counted)> {
     let submitter_id = submission::user_of(submission.submitter.as_ref());
-    let (team_id, member_user_ids) = start_team_of(tx, &assignment.assignment_id, submitter_id)?;
+    // The staff can date work back to a time when the teams were different.
+    let at_ms = if submission.by_staff.is_some() { tx.now_ms() } else { submission.submitted_at_ms };
+    let (team_id, member_user_ids) = start_team_of(tx, assignment, submitter_id, at_ms)?;
     submit_for_recorded_team(tx, assignment, SubmissionRecord { team_id, member_user_ids, ..submission })
 }
 
@@ -70,19 +72,22 @@ pub(crate) fn submit_for_recorded_team(
     Ok(submitter_result.expect("the submitter is a member"))
 }
 
-/// Marks the student's team as having started work, and returns its id and members.
+/// Marks the student's team as having started work. Returns its id, and the members who share work sent at `at_ms`.
 ///
 /// Both are empty if the student works alone.
 pub(crate) fn start_team_of(
     tx: &mut Tx<'_, '_>,
-    assignment_id: &str,
+    assignment: &AssignmentRecord,
     user_id: &str,
+    at_ms: i64,
 ) -> StoreResult<(String, Vec<String>)> {
-    let Some(team) = team_for_assignment(&*tx.store, assignment_id, user_id)? else {
+    let Some(team) = team_for_assignment(&*tx.store, &assignment.assignment_id, user_id)? else {
         return Ok((String::new(), Vec::new()));
     };
-    mark_started(tx, assignment_id, &team, false)?;
-    Ok((team.team_id, team.member_user_ids))
+    mark_started(tx, &assignment.assignment_id, &team, false)?;
+    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    let members = team_dates::without_finished(&*tx.store, &course, assignment, user_id, team.member_user_ids, at_ms)?;
+    Ok((team.team_id, members))
 }
 
 /// Marks a team as having started work. After that, students can't leave the team on their own. They can still join it

@@ -38,8 +38,10 @@ impl Given {
             if event.before.grade(change.cell) == change.new {
                 continue;
             }
-            // Scoring a quiz's essay hands the grade back to the quiz, and an undo may restore an automatic score.
+            // Scoring a quiz's essay hands the grade back to the quiz. An undo may restore an automatic score, and so may
+            // removing a mark of attendance.
             let is_automatic = route == "undo"
+                || (route == "attendance" && event.step.fields["presence"].is_null())
                 || (route == "rubric" && event.after.takes(change.cell.assignment, SubmissionType::Quiz));
             if change.new.is_none() || is_automatic {
                 self.0.remove(&change.cell);

@@ -85,7 +85,13 @@ fn undo(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     judge.same_scores(event.step.name(), &event.before, &restored);
     for change in event.before.differences(&restored).iter().filter(|it| !it.changes_score()) {
         let [old, new] = [change.old?, change.new?].map(|it| (it.origin, it.entered, it.waived, it.own));
-        judge.expect(old == new, &format!("{}, facts", event.step.name()), change);
+        let is_imported = restored.records_of::<GradeRecord>(Table::Grades, change.cell).iter().any(|it| it.from_file);
+        let holds = old == new
+            || judge.except(
+                is_imported && new == (old.0, old.1, old.2, false),
+                "an imported score is the team's again once an undo makes the members' scores equal",
+            );
+        judge.expect(holds, &format!("{}, facts", event.step.name()), change);
     }
     Some(())
 }
@@ -175,7 +181,7 @@ fn ends_bulk_score(event: &Event<'_>, judge: &mut Judge<'_>) -> bool {
     let Event { before, after, .. } = event;
     let ends = before.differences(after).iter().any(|it| {
         it.old.is_some_and(|old| old.origin == Origin::Missing)
-            && it.new.is_none_or(|new| new.possible == 0)
+            && (it.new.is_none_or(|new| new.possible == 0) || it.old.is_some_and(|old| old.possible == 0))
             && before
                 .records_of::<GradeRecord>(Table::Grades, it.cell)
                 .iter()

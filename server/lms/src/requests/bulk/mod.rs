@@ -303,6 +303,7 @@ fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         let assignment = &plan.assignments[change.assignment];
         let saved = saved_grades::save(tx, change.before.as_ref())?;
         let after = write_grade(tx, assignment, change)?;
+        marking::follow_waiver(tx, assignment, change.before.as_ref(), after.as_ref())?;
         if [change.before.as_ref(), after.as_ref()].into_iter().flatten().any(|grade| grade.posted) {
             to_notify.push((assignment.assignment_id.clone(), change.user_id.clone()));
         }

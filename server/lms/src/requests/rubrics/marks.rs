@@ -123,6 +123,7 @@ fn mark_one(
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
     let mut marking =
         stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
+    marking.member_user_ids = team::members_for_grade(&*tx.store, &assignment.assignment_id, user_id, attempt)?;
     let unedited = marking.clone();
     let before = describe_marks(&marking, &request.marks);
     for change in &request.marks {

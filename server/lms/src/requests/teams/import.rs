@@ -43,7 +43,7 @@ pub(crate) fn import_teams(tx: &mut Tx<'_, '_>, request: &v1::ImportTeamsRequest
     for (user_id, name) in plan.moves {
         moves.insert(user_id, Some(get_or_create_team(tx, &plan.set, &name)?.team_id));
     }
-    move_members(tx, &plan.set, &moves)?;
+    move_members(tx, &plan.access, &plan.set, &moves)?;
     write_audit(tx, &plan.access, "team.import", &plan.set.name, &"", &trail::teams_imported(&response.moved));
     Ok(response)
 }

@@ -8,9 +8,10 @@
 //! get later submissions, and members who leave keep the earlier ones. A student without a team submits alone.
 //!
 //! `records/team.rs` reads team membership, and `sets.rs` changes the membership. `records/team_dates.rs` calculates a
-//! team's dates.
+//! team's dates, and `open_work.rs` keeps those dates when the team changes.
 
 pub(crate) mod import;
+mod open_work;
 pub(crate) mod sets;
 
 use lectern_proto::internal::v1::AssignmentRecord;

@@ -10,6 +10,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::quizzes::draw::Draw;
 use crate::records::team::{self, find_set, team, team_in_set, to_proto};
+use crate::requests::teams::open_work::OpenWork;
 use crate::rules::quizzes::exams;
 use crate::rules::{audit, deadline_sweep};
 use crate::store::keys::{key1, key2};
@@ -135,7 +136,7 @@ pub(crate) fn set_team(tx: &mut Tx<'_, '_>, request: &v1::SetTeamRequest) -> Res
     let mut moves: BTreeMap<String, Option<String>> =
         before_members.filter(|user_id| !members.contains(*user_id)).map(|user_id| (user_id.clone(), None)).collect();
     moves.extend(members.into_iter().map(|user_id| (user_id, Some(before.team_id.clone()))));
-    move_members(tx, &set, &moves)?;
+    move_members(tx, &access, &set, &moves)?;
     let after = team(tx.store, &set.set_id, &before.team_id)?.unwrap_or_default();
     let (old_members, new_members) = (member_names(tx.store, &before)?, member_names(tx.store, &after)?);
     write_audit(tx, &access, "team.set", &format!("{}/{}", set.name, after.name), &old_members, &new_members);
@@ -169,7 +170,7 @@ pub(crate) fn delete_team(tx: &mut Tx<'_, '_>, request: &v1::DeleteTeamRequest) 
     if team.began {
         return refuse(because::team_has_worked(&team.name));
     }
-    move_members(tx, &set, &team.member_user_ids.iter().map(|user_id| (user_id.clone(), None)).collect())?;
+    move_members(tx, &access, &set, &team.member_user_ids.iter().map(|user_id| (user_id.clone(), None)).collect())?;
     tx.delete(tables::Teams, key2(&set.set_id, &team.team_id));
     tx.delete(tables::TeamsByName, name_key(&set, &team.name));
     put_set(tx, &TeamSetRecord { teams: set.teams.saturating_sub(1), ..set.clone() });
@@ -206,7 +207,7 @@ pub(crate) fn draw_teams(tx: &mut Tx<'_, '_>, request: &v1::DrawTeamsRequest) ->
     // Assign students round-robin, so that team sizes differ by at most one.
     let moves =
         unassigned.iter().zip(team_ids.iter().cycle()).map(|(user_id, team)| (user_id.clone(), Some(team.clone())));
-    move_members(tx, &set, &moves.collect())?;
+    move_members(tx, &access, &set, &moves.collect())?;
     let (teams, students) = (saturating_u32(count), saturating_u32(unassigned.len()));
     write_audit(tx, &access, "team.draw", &set.name, &"", &trail::teams_drawn(&students, &teams));
     Ok(v1::DrawTeamsResponse { teams, students })
@@ -236,7 +237,7 @@ pub(crate) fn join_team(tx: &mut Tx<'_, '_>, request: &v1::JoinTeamRequest) -> R
         if let Some(previous_team) = team_in_set(tx.store, &set.set_id, &user_id)? {
             require_not_started(&previous_team)?;
         }
-        move_members(tx, &set, &BTreeMap::from([(user_id, Some(team.team_id.clone()))]))?;
+        move_members(tx, &access, &set, &BTreeMap::from([(user_id, Some(team.team_id.clone()))]))?;
     }
     let team = crate::records::team::team(tx.store, &set.set_id, &team.team_id)?.unwrap_or_default();
     Ok(v1::JoinTeamResponse { team: Some(to_proto(tx.store, &access, &team)?) })
@@ -255,13 +256,13 @@ fn active_member_count(store: &dyn Store, set: &TeamSetRecord, team: &TeamRecord
 
 /// Removes the calling student from their team. Refuses if the team has started working.
 pub(crate) fn leave_team(tx: &mut Tx<'_, '_>, request: &v1::LeaveTeamRequest) -> Result<v1::LeaveTeamResponse> {
-    let (_, set) = open_for_sign_up(tx, &request.course, &request.team_set)?;
+    let (access, set) = open_for_sign_up(tx, &request.course, &request.team_set)?;
     let user_id = tx.actor.user_id().to_owned();
     let Some(team) = team_in_set(tx.store, &set.set_id, &user_id)? else {
         return refuse(because::in_no_team(&set.name));
     };
     require_not_started(&team)?;
-    move_members(tx, &set, &BTreeMap::from([(user_id, None)]))?;
+    move_members(tx, &access, &set, &BTreeMap::from([(user_id, None)]))?;
     Ok(v1::LeaveTeamResponse {})
 }
 
@@ -335,9 +336,16 @@ pub(crate) fn get_or_create_team(tx: &mut Tx<'_, '_>, set: &TeamSetRecord, name:
 /// A student is in at most one team per set.
 pub(crate) fn move_members(
     tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
     set: &TeamSetRecord,
     moves: &BTreeMap<String, Option<String>>,
 ) -> Result<()> {
+    let has_extensions = |it: &AssignmentRecord| it.overrides > 0 && uses_team_set(it, set);
+    let mut former_members = BTreeSet::new();
+    for user_id in moves.keys() {
+        former_members.extend(team_in_set(tx.store, &set.set_id, user_id)?.unwrap_or_default().member_user_ids);
+    }
+    let open_work = OpenWork::read(tx, &access.course, &former_members, has_extensions)?;
     let mut changed: BTreeMap<String, TeamRecord> = BTreeMap::new();
     let mut students: BTreeSet<String> = BTreeSet::new();
     for (user_id, to) in moves {
@@ -375,9 +383,8 @@ pub(crate) fn move_members(
     }
     emit_team_event(tx, set);
     // A member's extension applies to the whole team, so moving members can change deadlines.
-    deadline_sweep::sweep_assignments(tx, &set.course_id, Some(&students), |it| {
-        it.overrides > 0 && uses_team_set(it, set)
-    })
+    open_work.keep_open(tx, access)?;
+    deadline_sweep::sweep_assignments(tx, &set.course_id, Some(&students), has_extensions)
 }
 
 fn uses_team_set(assignment: &AssignmentRecord, set: &TeamSetRecord) -> bool {

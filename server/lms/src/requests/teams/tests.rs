@@ -318,6 +318,73 @@ fn team_extension_excludes_earlier_solo_work() {
     assert_eq!(["ada", "bob", "carl"].map(is_late), [false, false, true]);
 }
 
+fn due_at_ms(class: &Class, who: &str) -> Option<i64> {
+    let request = v1::GetAssignmentRequest { course: course(), assignment: "hw1".into() };
+    let read = class.world.query(who, |view| assignments::get_assignment(view, &request)).unwrap();
+    read.assignment.unwrap().mine.unwrap().due_at_ms
+}
+
+#[test]
+fn running_extension_survives_change_of_teams() {
+    let mut class = class();
+    let class_due = due_at_ms(&class, "bob");
+    class.world.now_ms += 3 * HOUR_MS;
+    extend(&mut class, "ada");
+    let extended = due_at_ms(&class, "bob");
+    set_team(&mut class, "ines", "Alpha", &["bob"]).unwrap();
+    assert_eq!(["ada", "bob", "carl"].map(|who| due_at_ms(&class, who)), [extended, extended, class_due]);
+    assert!(!submit(&mut class, "bob", "on time").unwrap().late);
+}
+
+/// Carl's late work would otherwise become on time by passing through Ada's team.
+#[test]
+fn finished_student_keeps_no_extension() {
+    let mut class = class();
+    let class_due = due_at_ms(&class, "carl");
+    class.world.now_ms += 3 * HOUR_MS;
+    submit(&mut class, "carl", "alone, and late").unwrap();
+    extend(&mut class, "ada");
+    set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
+    set_team(&mut class, "ines", "Alpha", &["ada"]).unwrap();
+    assert_eq!(due_at_ms(&class, "carl"), class_due);
+    assert!(get_submission(&class, "carl", "").unwrap().submission.unwrap().late);
+}
+
+#[test]
+fn students_cannot_leave_during_shared_extension() {
+    let mut class = class();
+    let sign_up = v1::UpdateTeamSetRequest {
+        course: course(),
+        team_set: "labs".into(),
+        max_size: None,
+        self_sign_up: Some(true),
+    };
+    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(sign_up)).unwrap();
+    let leave = |class: &mut Class, who: &str| {
+        let request = v1::LeaveTeamRequest { course: course(), team_set: "labs".into() };
+        class.world.run::<v1::LeaveTeamResponse>(who, Body::LeaveTeam(request)).map(|_| ())
+    };
+    class.world.now_ms += 3 * HOUR_MS;
+    extend(&mut class, "ada");
+    for who in ["ada", "bob"] {
+        assert_eq!(leave(&mut class, who).unwrap_err(), "WRONG_STATE", "{who}");
+    }
+    class.world.now_ms += 3 * HOUR_MS;
+    leave(&mut class, "ada").unwrap();
+}
+
+#[test]
+fn new_partner_replaces_no_finished_work() {
+    let mut class = class();
+    submit(&mut class, "ada", "with Bob").unwrap();
+    class.world.now_ms += 3 * HOUR_MS;
+    set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
+    extend(&mut class, "carl");
+    submit(&mut class, "carl", "my own").unwrap();
+    let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
+    assert_eq!(texts, ["with Bob", "with Bob", "my own"]);
+}
+
 /// After the due date, an assignment is over for the whole team as soon as any member has submitted. However, it isn't
 /// over while any member has an extension.
 #[test]
@@ -367,6 +434,17 @@ fn late_work_belongs_to_members_as_of_the_request() {
     }
     let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
     assert_eq!(texts, ["by ada", "by ada", "by carl"]);
+}
+
+#[test]
+fn accepted_work_ignores_new_members_extension() {
+    let mut class = class_after_closing();
+    let request_id = request_late_work(&mut class, "ada");
+    let date = Some(OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
+    class.set_override("hw1", "carl", OverrideSettings { due: date, lock: date, ..Default::default() });
+    set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
+    accept(&mut class, request_id);
+    assert!(get_submission(&class, "ada", "").unwrap().submission.unwrap().late);
 }
 
 /// Accepting the team's late work doesn't replace work that a former member has submitted since leaving.

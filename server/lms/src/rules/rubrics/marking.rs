@@ -1,11 +1,12 @@
-//! Updates the rubric marking when a grader sets a total score directly.
+//! Updates the rubric marking when a grade changes by another route, such as a typed total.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1;
 
 use crate::access::context::Tx;
-use crate::records::{marking, rubric};
+use crate::records::{grade, marking, rubric, team};
 use crate::rules::rubrics::score;
+use crate::store::levels;
 use crate::store::refusal::Result;
 
 /// Updates the marking after a grader sets a total score directly.
@@ -42,6 +43,69 @@ pub(crate) fn apply_total_score(
 pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {
     if let Some(stored) = marking::read(&*tx.store, assignment, &grade.user_id, grade.attempt)? {
         score::put(tx, Some(&stored), &MarkingRecord { feedback: grade.feedback.clone(), ..stored.clone() })?;
+    }
+    Ok(())
+}
+
+/// Passes a waiver that a bulk change begins or ends on to the marking, whose total would otherwise undo that.
+pub(crate) fn follow_waiver(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    before: Option<&GradeRecord>,
+    after: Option<&GradeRecord>,
+) -> Result<()> {
+    let Some(GradeRecord { user_id, attempt, .. }) = after.or(before) else { return Ok(()) };
+    let [was_waived, waive_late] =
+        [before, after].map(|grade| grade.is_some_and(|it| it.late_waived && it.attempt == *attempt));
+    if was_waived != waive_late
+        && assignment.rubric
+        && levels::has_score_causes(&*tx.store)?
+        && let Some(stored) = marking::read(&*tx.store, assignment, user_id, *attempt)?
+        && stored.waive_late != waive_late
+    {
+        let overall_revision = stored.overall_revision + 1;
+        score::put(tx, Some(&stored), &MarkingRecord { waive_late, overall_revision, ..stored.clone() })?;
+    }
+    Ok(())
+}
+
+/// Gives a team one set of rubric scores again, because the individual grade of `user_id` is about to become the team's.
+///
+/// The team's scores replace the student's. If only the student has any, the teammates get those.
+pub(crate) fn rejoin_team(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> Result<()> {
+    if !assignment.rubric || !levels::has_score_causes(&*tx.store)? {
+        return Ok(());
+    }
+    let mut teammates = Vec::new();
+    for other in team::co_submitters(&*tx.store, &assignment.assignment_id, user_id, attempt)? {
+        if grade::grade(&*tx.store, &assignment.assignment_id, &other)?.is_none_or(|it| !it.own) {
+            teammates.push(other);
+        }
+    }
+    let mut markings = Vec::new();
+    for member in teammates.iter().map(String::as_str).chain([user_id]) {
+        markings.push((member, marking::read(&*tx.store, assignment, member, attempt)?));
+    }
+    let has_marks = |marking: &&MarkingRecord| !marking.marks.is_empty();
+    let Some(shared) = markings.iter().find_map(|(_, it)| it.as_ref().filter(has_marks)) else { return Ok(()) };
+    for (member, stored) in &markings {
+        if *member == shared.user_id || (*member != user_id && stored.as_ref().filter(has_marks).is_some()) {
+            continue;
+        }
+        let grade = grade::grade(&*tx.store, &assignment.assignment_id, member)?;
+        let old = stored.clone().unwrap_or_else(|| marking::new_marking(assignment, member, attempt, grade.as_ref()));
+        let mut marks = shared.marks.clone();
+        for mark in &mut marks {
+            mark.revision = old.marks.iter().find(|it| it.criterion == mark.criterion).map_or(0, |it| it.revision) + 1;
+        }
+        let overall_revision = old.overall_revision + 1;
+        let copy = MarkingRecord { marks, adjustment: shared.adjustment, overall_revision, ..old };
+        score::put(tx, stored.as_ref(), &copy)?;
     }
     Ok(())
 }

@@ -305,19 +305,18 @@ impl<'a> Facts<'a> {
             work.rule = rules.late_rule(store, self.assignment)?;
         }
         work.grace_ms = i64::from(rules.course.grace_seconds) * 1000;
-        work.attempts.extend(self.submissions.values().map(|submission| Attempt {
-            number: submission.attempt,
-            submitted_ms: submission.submitted_at_ms,
-            receipt_due_ms: submission.due_at_ms,
-            receipt_late: submission.late,
-            due_ms: dates.as_ref().and_then(|dates| dates.for_submission(&submission.team_id).due_at_ms),
-            ..Attempt::default()
-        }));
-        for (attempt, submission) in
-            work.attempts.iter_mut().zip(self.submissions.values()).filter(|_| rules.has_causes)
-        {
-            attempt.due_ms =
-                team_dates::due_with_authors(store, rules.course, self.assignment, submission, attempt.due_ms)?;
+        for submission in self.submissions.values() {
+            let SubmissionRecord { team_id, member_user_ids, .. } = submission;
+            let for_authors =
+                dates.as_ref().map(|it| it.for_authors(store, rules.course, self.assignment, team_id, member_user_ids));
+            work.attempts.push(Attempt {
+                number: submission.attempt,
+                submitted_ms: submission.submitted_at_ms,
+                receipt_due_ms: submission.due_at_ms,
+                receipt_late: submission.late,
+                due_ms: for_authors.transpose()?.and_then(|dates| dates.due_at_ms),
+                ..Attempt::default()
+            });
         }
         Ok(())
     }

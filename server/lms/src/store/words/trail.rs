@@ -59,6 +59,7 @@ phrases! {
     students_sign_up_to(most): "students sign up, at most {most} members";
     made_by_staff_to(most): "made by the staff, at most {most} members";
     teams_drawn(students, teams): "{students} students in {teams} teams";
+    kept_from_team(): "the team changed during a teammate's extension";
     teams_imported(students): "{students} students in other teams";
     term(name, starts, ends): "{name}, {starts} to {ends}";
     no_term_date(): "no date";

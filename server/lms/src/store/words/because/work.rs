@@ -104,6 +104,8 @@ refusals! {
     team_full(team, set, most) TooMany: "{team} is full: teams of {set} have at most {most} members";
     in_no_team(set) NotFound: "you are in no team of {set}";
     team_has_begun(team) WrongState: "{team} has started its work, so only the staff can change its members";
+    team_shares_extension() WrongState:
+        "your team shares an extension, and its work would be overdue if you left", "ask the staff to move you";
     teams_by_staff(set) WrongState: "the staff make the teams of {set}", "ask them for a change";
     team_size_limit(limit) InvalidArgument: "a team can have at most {limit} members";
     no_team(name, set) NotFound: "{set} has no team `{name}`", "list the teams for their names";

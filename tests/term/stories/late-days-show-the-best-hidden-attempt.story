@@ -1,0 +1,19 @@
+# The attempt that holds the late days would tell Ada which one scored better.
+2606 +0h ines update_grading_policy {"policy":{"levels":[{"name":"A","from":9000},{"name":"B","from":7500},{"name":"C","from":5000},{"name":"D","from":2500},{"name":"F"}],"late_days":2,"late_rule":{"steps":[{"deduct":1000,"floor":4000},{"after_seconds":172800,"cap":4000}],"allowance":"late-days","paid_is_on_time":true},"allowances":[{"name":"tokens","units":2}],"show_points":true}}
+7195 +0h ines create_assignment_group {"slug":"labs","settings":{"name":"labs","weight":4000}}
+2878 +0h ines create_items {"items":[{"kind":1,"prompt":"Q1","options":[{"text":"yes"},{"text":"no","right":true}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q2","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000},{"kind":6,"prompt":"Q3","topics":["loops"],"difficulty":2,"points":100000},{"kind":1,"prompt":"Q4","options":[{"text":"yes","right":true},{"text":"no"}],"topics":["loops"],"difficulty":2,"points":100000}]}
+1328 +0h ines create_assignment {"slug":"quiz","settings":{"title":"quiz","due_at_ms":1788438600000,"lock_at_ms":1789129800000,"submission_types":[300],"group":"labs"}}
+2766 +0h ines set_quiz {"assignment":"quiz","settings":{"entries":[{"item":1,"points":100000},{"item":2,"points":100000},{"item":3,"points":100000}],"time_limit_seconds":1200,"keep":1,"scores":3,"answers":3}}
+6700 +0h ines update_assignment {"assignment":"quiz","settings":{"title":"quiz","points_possible":300000,"due_at_ms":1788438600000,"lock_at_ms":1789129800000,"submission_types":[300],"published":true,"group":"labs"}}
+517 +13h root advance {}
+5198 +24h root advance {}
+6483 ~24h root advance {}
+1768 +0h ada start_quiz_attempt {"assignment":"quiz"}
+4516 ~0h ada save_answer {"assignment":"quiz","number":3,"answer":{"text":"Because."}}
+7225 ~0h ada finish_quiz_attempt {"assignment":"quiz"}
+8203 +0h ada start_quiz_attempt {"assignment":"quiz"}
+4274 ~0h ada save_answer {"assignment":"quiz","number":1,"answer":{"chosen":[2]}}
+3483 ~0h ada finish_quiz_attempt {"assignment":"quiz"}
+9410 ~0h ada start_quiz_attempt {"assignment":"quiz"}
+7359 +49h root advance {}
+1835 ~0h ines set_marks {"assignment":"quiz","user":"ada","marks":[{"points":50000}]}
