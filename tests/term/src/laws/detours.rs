@@ -146,13 +146,16 @@ fn extra_credit(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let user = event.student(judge)?;
     let term = &event.after;
     let group_id = &term.settings(assignment)?.group;
-    let is_bonus = term.groups().into_iter().find(|it| it.group_id == *group_id)?.settings?.bonus;
+    let group = term.groups().into_iter().find(|it| it.group_id == *group_id)?.settings?;
     let is_alone = term.assignments(|it| it.group == *group_id).len() == 1;
     let counts = term.work_of(user).contains(&Cell { assignment, user }) && !term.is_anonymous(assignment);
-    (is_bonus && is_alone && counts && term.policy().columns.is_empty()).then_some(())?;
+    (group.bonus && is_alone && counts && term.policy().columns.is_empty()).then_some(())?;
     let term = term.with(client::edit(term, assignment, true, |it| it.points_possible = 0)?)?;
     let [without, with] = [0, 3 * POINT]
         .map(|score| term.with(command!(SetGrade { assignment, user, score, waive_late: true }))?.total(user)?.last);
-    judge.expect(with? > without?, "no gain", (user, without, with));
+    // In a course with weights, a bonus adds at most its weight, even if that is 0.
+    let has_weights = term.groups().into_iter().filter_map(|it| it.settings).any(|it| it.weight > 0 && !it.bonus);
+    let may_gain = group.weight > 0 || !has_weights;
+    judge.equal("gain", (user, without, with), &may_gain, &(with? > without?));
     Some(())
 }

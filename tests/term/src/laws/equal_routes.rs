@@ -289,8 +289,8 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal))
     });
     if judge.except(
-        names == ["set_marks", "set_rubric"]
-            && (replaces_typed || completes_one_rubric(&halfway, [&one, &other], first, second)),
+        (names == ["set_marks", "set_rubric"] && replaces_typed)
+            || [first, second].into_iter().any(|step| was_complete_halfway(step, &halfway, [&one, &other])),
         "rubric scores become the grade only if they complete the rubric of their time",
     ) {
         return None;
@@ -299,17 +299,17 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     Some(())
 }
 
-/// Returns true if rubric scores completed the old rubric, and the new rubric has a criterion that they leave open.
-fn completes_one_rubric(halfway: &[Term; 2], ends: [&Term; 2], first: &Step, second: &Step) -> bool {
-    let is_complete = |term: &Term, step: &Step| {
-        let Body::SetMarks(request) = &step.body else { return None };
+/// Returns true if the rubric that `step` scores was complete between two steps, and is incomplete after both. For
+/// example, the second step adds a criterion, or clears a score that the tests gave.
+fn was_complete_halfway(step: &Step, halfway: &[Term; 2], ends: [&Term; 2]) -> bool {
+    let Body::SetMarks(request) = &step.body else { return false };
+    let is_complete = |term: &Term| {
         let cell = client::cell(&request.assignment, &request.user)?;
         let user = client::alias(term, cell);
         Some(read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user })?.marking?.complete)
     };
-    halfway.iter().zip([first, second]).any(|(term, step)| {
-        is_complete(term, step) == Some(true) && ends.iter().all(|end| is_complete(end, step) == Some(false))
-    })
+    halfway.iter().filter(|term| is_complete(term) == Some(true)).count() == 1
+        && ends.into_iter().all(|term| is_complete(term) == Some(false))
 }
 
 /// Returns true if the order of two steps decided what was submitted or graded. `switches` says whether one of them

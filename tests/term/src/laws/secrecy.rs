@@ -109,8 +109,22 @@ fn unposted(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let is_hidden = |user: &Name| {
         [before, after].iter().all(|term| term.grade(Cell { assignment, user }).is_none_or(|it| !it.posted))
     };
-    (after.teammates(user).iter().all(is_hidden) && !shows_quiz_scores(after, assignment))
-        .then(|| compare(event, judge, user, [before, after], |_| true))
+    (after.teammates(user).iter().all(is_hidden) && !shows_quiz_scores(after, assignment)).then_some(())?;
+    let other = match &step.body {
+        Body::SetMarks(request)
+            if judge.except(
+                after.takes(assignment, SubmissionType::Quiz) && balances(before) != balances(after),
+                "once an essay has been read, later attempts take their late days, whatever its score",
+            ) =>
+        {
+            let mut request = request.clone();
+            request.marks.first_mut()?.points = Some(0);
+            before.after(step.who, Body::SetMarks(request))?
+        }
+        _ => before.clone(),
+    };
+    compare(event, judge, user, [&other, after], |_| true);
+    Some(())
 }
 
 fn pays_lateness_with_tokens(term: &Term) -> bool {
@@ -135,9 +149,15 @@ fn unassigned(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         |user: &Name| term.enrollment(user).is_some_and(|it| it.state() == lectern_proto::v1::EnrollmentState::Deleted);
     let policy = term.policy();
     let mut formulas = policy.columns.iter().map(|it| &it.formula).chain(policy.results.iter().map(|it| &it.condition));
-    let is_named = formulas.any(|formula| formula.contains(assignment));
+    let group = term.groups().into_iter().find(|it| it.group_id == settings.group);
+    let by_position = group.map(|it| format!("{} * [", it.slug));
+    let is_named = formulas
+        .any(|formula| formula.contains(assignment) || by_position.as_ref().is_some_and(|it| formula.contains(it)));
     if let Some(who) = STUDENTS.into_iter().find(is_removed).filter(|_| is_new && settings.published)
-        && !judge.except(is_named, "a formula that names an assignment shows a former student that it was published")
+        && !judge.except(
+            is_named,
+            "a formula that names an assignment or weights it by position shows a former student that it was published",
+        )
     {
         compare(event, judge, who, [&event.before, term], |_| true);
     }
