@@ -126,7 +126,9 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         term.with(command!(SetGrade { assignment, user, score: term.settings(assignment)?.points_possible }))
     };
     let teammate = after.coauthors(cell, after.attempts(cell).pop()?.attempt).into_iter().find(|it| *it != user);
-    if let Some(other) = teammate.and_then(|it| before.after(it, step.body.clone())) {
+    if let Some(other) = teammate.and_then(|it| before.after(it, step.body.clone()))
+        && !super::teams::spares_finished_work(judge, before, [after, &other], cell)
+    {
         judge.same_scores("teammate", &graded(after)?, &graded(&other)?);
     }
     let delay_ms = judge.dice.pick(&[0, 2 * DAY_MS]);
@@ -140,7 +142,9 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     let team = || after.teammates(user).into_iter().map(|user| Cell { assignment, user });
     let is_pinned = team().any(|cell| client::counted(after, cell) < client::counted(&other, cell))
         && team().any(|cell| before.grade(cell).is_some_and(|it| it.posted));
-    if judge.except(is_pinned, "once a grade is posted, a new attempt counts only if the staff enter or choose it") {
+    if judge.except(is_pinned, "once a grade is posted, a new attempt counts only if the staff enter or choose it")
+        || super::teams::spares_finished_work(judge, before, [after, &other], cell)
+    {
         return None;
     }
     judge.same_scores(
@@ -285,13 +289,27 @@ fn reordering(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
         old.origin != new.origin && [old, new].iter().any(|it| matches!(it.origin, Origin::Typed | Origin::TypedTotal))
     });
     if judge.except(
-        names == ["set_marks", "set_rubric"] && replaces_typed,
-        "rubric scores replace a typed score only if they complete the rubric of their time",
+        (names == ["set_marks", "set_rubric"] && replaces_typed)
+            || [first, second].into_iter().any(|step| was_complete_halfway(step, &halfway, [&one, &other])),
+        "rubric scores become the grade only if they complete the rubric of their time",
     ) {
         return None;
     }
     judge.same_scores(&names.join(" and "), &one, &other);
     Some(())
+}
+
+/// Returns true if the rubric that `step` scores was complete between two steps, and is incomplete after both. For
+/// example, the second step adds a criterion, or clears a score that the tests gave.
+fn was_complete_halfway(step: &Step, halfway: &[Term; 2], ends: [&Term; 2]) -> bool {
+    let Body::SetMarks(request) = &step.body else { return false };
+    let is_complete = |term: &Term| {
+        let cell = client::cell(&request.assignment, &request.user)?;
+        let user = client::alias(term, cell);
+        Some(read!(term, INSTRUCTOR, get_marking { assignment: cell.assignment, user })?.marking?.complete)
+    };
+    halfway.iter().filter(|term| is_complete(term) == Some(true)).count() == 1
+        && ends.into_iter().all(|term| is_complete(term) == Some(false))
 }
 
 /// Returns true if the order of two steps decided what was submitted or graded. `switches` says whether one of them
