@@ -71,8 +71,8 @@ fn own_dates(
 
 /// Returns the `member_ids` for whom work that `sender_id` submits at `at_ms` counts.
 ///
-/// It leaves out members whose own due date has passed, and who already have work without the sender. A new partner's
-/// late submission would otherwise replace that work and its grade.
+/// It leaves out members who already have work without the sender, and became the sender's teammates only after their
+/// own due date. A new partner's late submission would otherwise replace that work and its grade.
 pub(crate) fn without_finished(
     store: &dyn Store,
     course: &CourseRecord,
@@ -84,10 +84,16 @@ pub(crate) fn without_finished(
     if member_ids.len() < 2 || !levels::has_score_causes(store)? {
         return Ok(member_ids);
     }
+    let joined_at_ms = |user_id: &str| -> StoreResult<Option<i64>> {
+        let joins = team_for_assignment(store, &assignment.assignment_id, user_id)?.unwrap_or_default().joins;
+        Ok(joins.iter().find(|join| join.user_id == user_id).map(|join| join.at_ms))
+    };
     let mut kept = Vec::new();
     for user_id in member_ids {
+        let dates = own_dates(store, course, assignment, &user_id)?;
+        let together_ms = joined_at_ms(&user_id)?.max(joined_at_ms(sender_id)?);
         let is_finished = user_id != sender_id
-            && own_dates(store, course, assignment, &user_id)?.is_late(at_ms)
+            && together_ms.is_some_and(|together_ms| dates.is_late(together_ms.min(at_ms)))
             && team::has_work_without(store, &assignment.assignment_id, &user_id, sender_id)?;
         kept.extend((!is_finished).then_some(user_id));
     }

@@ -1,7 +1,7 @@
 //! Checks of teams that change, split or reunite. Each belongs to one of the laws.
 
 use lectern_lms::Table;
-use lectern_proto::internal::v1::{OutageRecord, OverrideRecord, SubmissionRecord, command::Body};
+use lectern_proto::internal::v1::{OutageRecord, OverrideRecord, SubmissionRecord, TeamRecord, command::Body};
 use lectern_proto::v1::{self, SubmissionType};
 
 use super::{Check, Event, Judge, Law};
@@ -107,19 +107,30 @@ fn submitting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     keeps_finished_work(judge, step.name(), before, after, cell)
 }
 
-/// Requires that a submission adds no attempt for those whose time is over, and who submitted without its sender.
+/// Requires that a submission adds no attempt for those who submitted without its sender, and whose time was over when
+/// they became teammates. It must reach those who were teammates in time.
 fn keeps_finished_work(judge: &mut Judge<'_>, kind: &str, before: &Term, after: &Term, sent: Cell) -> Option<()> {
     let due_ms = before.settings(sent.assignment)?.due_at_ms?;
     let outages = before.records::<OutageRecord>(Table::Outages, &[]).into_iter().map(|it| it.ended_at_ms);
-    (outages.fold(due_ms, i64::max) + HOUR_MS < before.now_ms).then_some(())?;
+    let over_ms = outages.fold(due_ms, i64::max) + HOUR_MS;
+    (over_ms < before.now_ms).then_some(())?;
+    let joins: Vec<_> = before.records::<TeamRecord>(Table::Teams, &[]).into_iter().flat_map(|it| it.joins).collect();
+    let joined_ms = |user: Name| joins.iter().find(|it| it.user_id == before.ids.users[user]).map(|it| it.at_ms);
+    let has_new_attempt = |cell| after.attempts(cell).len() > before.attempts(cell).len();
     let id = &before.book().assignments[sent.assignment].assignment_id;
     let extensions = before.records::<OverrideRecord>(Table::Overrides, &[id]);
     for user in before.current_team(sent.user).into_iter().filter(|user| *user != sent.user) {
         let cell = Cell { user, ..sent };
         let has_extension = extensions.iter().any(|it| it.user_id.is_empty() || it.user_id == before.ids.users[user]);
         let is_foreign = |it: SubmissionRecord| !it.member_user_ids.contains(&before.ids.users[sent.user]);
-        if !has_extension && counted(before, cell).is_some_and(is_foreign) {
-            judge.equal(kind, cell, &before.attempts(cell).len(), &after.attempts(cell).len());
+        if has_extension || !counted(before, cell).is_some_and(is_foreign) {
+            continue;
+        }
+        let together_ms = joined_ms(user).max(joined_ms(sent.user))?;
+        if together_ms > over_ms {
+            judge.expect(!has_new_attempt(cell), kind, cell);
+        } else if together_ms < due_ms && before.students().contains(&user) {
+            judge.equal(&format!("{kind}, teammates in time"), cell, &has_new_attempt(sent), &has_new_attempt(cell));
         }
     }
     Some(())
@@ -139,7 +150,7 @@ pub(super) fn spares_finished_work(judge: &mut Judge<'_>, before: &Term, routes:
     };
     judge.except(
         members.iter().any(is_spared),
-        "after a student's due date, only the authors of their work can submit another attempt for them",
+        "a partner who joins a student after their due date can't replace their work",
     )
 }
 

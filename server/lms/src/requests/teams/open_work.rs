@@ -11,7 +11,7 @@ use lectern_proto::v1::OverrideSettings;
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
-use crate::records::{assignment, dates, extension, submission};
+use crate::records::{assignment, dates, extension, submission, team_dates};
 use crate::requests::overrides;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
@@ -82,9 +82,19 @@ fn open_dates(
 ) -> StoreResult<Option<OverrideSettings>> {
     let settings = extension::in_effect(store, assignment, user_id)?;
     let dates = dates::with_override(store, course, assignment, &settings)?;
-    let is_open = !dates.is_late(now_ms)
-        && enrollment::find(store, &course.course_id, user_id)?.is_some()
-        && submission::latest(store, &assignment.assignment_id, user_id)?
-            .is_none_or(|it| it.due_at_ms == dates.due_at_ms);
-    Ok(is_open.then_some(settings))
+    if dates.is_late(now_ms) || enrollment::find(store, &course.course_id, user_id)?.is_none() {
+        return Ok(None);
+    }
+    let Some(latest) = submission::latest(store, &assignment.assignment_id, user_id)? else {
+        return Ok(Some(settings));
+    };
+    // An extension that one of its authors got later also covers the submission.
+    let of_authors = team_dates::Dates::of(store, course, assignment, user_id)?.for_authors(
+        store,
+        course,
+        assignment,
+        &latest.team_id,
+        &latest.member_user_ids,
+    )?;
+    Ok([latest.due_at_ms, of_authors.due_at_ms].contains(&dates.due_at_ms).then_some(settings))
 }

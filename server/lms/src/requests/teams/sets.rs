@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_proto::internal::v1::{AssignmentRecord, TeamRecord, TeamSetRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, TeamJoin, TeamRecord, TeamSetRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
 use crate::access::actor::{CourseAccess, Role};
@@ -18,7 +18,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, names, trail};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
+use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
 /// Creates an empty team set.
 pub(crate) fn create_team_set(
@@ -363,11 +363,15 @@ pub(crate) fn move_members(
         }
         if let Some(team) = from.as_ref().and_then(|id| changed.get_mut(id)) {
             team.member_user_ids.retain(|member| member != user_id);
+            team.joins.retain(|join| join.user_id != *user_id);
         }
         match to.as_ref().and_then(|id| changed.get_mut(id)) {
             Some(team) => {
                 team.member_user_ids.push(user_id.clone());
                 team.member_user_ids.sort();
+                if levels::has_score_causes(&*tx.store)? {
+                    team.joins.push(TeamJoin { user_id: user_id.clone(), at_ms: tx.now_ms() });
+                }
                 tx.put_raw(tables::TeamsByMember, key, team.team_id.clone().into_bytes());
             }
             None => tx.delete(tables::TeamsByMember, key),

@@ -374,6 +374,28 @@ fn students_cannot_leave_during_shared_extension() {
 }
 
 #[test]
+fn partner_who_joined_in_time_submits_for_everybody() {
+    let mut class = class();
+    submit(&mut class, "ada", "a draft").unwrap();
+    set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
+    class.world.now_ms += 3 * HOUR_MS;
+    extend(&mut class, "carl");
+    submit(&mut class, "carl", "final").unwrap();
+    let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
+    assert_eq!(texts, ["final"; 3]);
+}
+
+#[test]
+fn earlier_draft_does_not_end_a_shared_extension() {
+    let mut class = class();
+    submit(&mut class, "bob", "a draft").unwrap();
+    class.world.now_ms += 3 * HOUR_MS;
+    extend(&mut class, "ada");
+    set_team(&mut class, "ines", "Alpha", &["bob"]).unwrap();
+    assert!(!submit(&mut class, "bob", "final").unwrap().late);
+}
+
+#[test]
 fn new_partner_replaces_no_finished_work() {
     let mut class = class();
     submit(&mut class, "ada", "with Bob").unwrap();
