@@ -395,10 +395,13 @@ fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Chan
             };
             let was_rubric_graded =
                 change.before.as_ref().is_some_and(|it| it.by_rubric && it.attempt == grade.attempt);
-            if was_rubric_graded && !grade.by_rubric {
+            // A frozen score may have been scaled, so its distance from the rubric's total is no adjustment.
+            let is_held = tx.context.feature_level >= levels::SCORE_CAUSES
+                && change.before.as_ref().and_then(|it| it.frozen?.rubric_score).is_some();
+            if was_rubric_graded && (!grade.by_rubric || is_held) {
                 marking::keep_feedback(tx, assignment, grade)?;
             }
-            let by_rubric = was_rubric_graded && grade.by_rubric && assignment.rubric;
+            let by_rubric = was_rubric_graded && grade.by_rubric && assignment.rubric && !is_held;
             let member_user_ids = if grade.automatic {
                 Vec::new()
             } else {

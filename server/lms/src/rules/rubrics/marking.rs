@@ -91,10 +91,12 @@ pub(crate) fn rejoin_team(
     for member in teammates.iter().map(String::as_str).chain([user_id]) {
         markings.push((member, marking::read(&*tx.store, assignment, member, attempt)?));
     }
-    let has_marks = |marking: &&MarkingRecord| !marking.marks.is_empty();
-    let Some(shared) = markings.iter().find_map(|(_, it)| it.as_ref().filter(has_marks)) else { return Ok(()) };
+    let has_marks = |marking: &MarkingRecord| !marking.marks.is_empty();
+    let Some(shared) = markings.iter().find_map(|(_, it)| it.as_ref().filter(|it| has_marks(it))) else {
+        return Ok(());
+    };
     for (member, stored) in &markings {
-        if *member == shared.user_id || (*member != user_id && stored.as_ref().filter(has_marks).is_some()) {
+        if *member == shared.user_id || (*member != user_id && stored.as_ref().is_some_and(has_marks)) {
             continue;
         }
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, member)?;

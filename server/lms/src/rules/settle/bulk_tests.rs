@@ -147,6 +147,20 @@ fn first_rubric_scales_typed_scores() {
 }
 
 #[test]
+fn curve_on_a_scaled_share_is_not_added_to_the_rubric() {
+    let mut fixture = RubricFixture::new();
+    fixture.mark_all("ada");
+    post(&mut fixture.class, "hw1");
+    let mut more = criteria();
+    more.push(criterion("proof", 4, v1::Scoring::One, &[]));
+    fixture.set("ines", more, 1).unwrap();
+    fixture.class.curve("hw1", 1);
+    mark(&mut fixture.class, "hw1", "proof", 4, "");
+    let (points, _) = score(&fixture.class, "hw1", "ada").unwrap();
+    assert!((14..=15).contains(&points), "{points} of 14");
+}
+
+#[test]
 fn new_criterion_freezes_a_posted_share_until_it_is_scored() {
     let mut fixture = RubricFixture::new();
     fixture.mark_all("ada");

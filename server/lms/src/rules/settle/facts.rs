@@ -402,8 +402,8 @@ impl<'a> Facts<'a> {
                 });
             let is_scored = |it: &&Attempt| it.number < next && it.result.is_some() && !unscored.contains(&it.number);
             let attempts = work.attempts.iter().filter(is_scored).copied().collect();
-            let scored = Work { attempts, selection, results: Some(Source::Quiz), given: None, ..work.clone() };
-            let earlier = if rules.has_causes { score_so_far(scored, stored) } else { stored };
+            let so_far = Work { attempts, selection, results: Some(Source::Quiz), given: None, ..work.clone() };
+            let earlier = if rules.has_causes { score_so_far(so_far, stored) } else { stored };
             (work.selection, work.given) = (Selection::Chosen(next), work.given.or(earlier));
             self.awaits_answers = true;
             return Ok(());
@@ -446,18 +446,18 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// Returns a quiz's score from the `scored` attempts before the one that waits for a person. The `stored` score stays if
+/// Returns a quiz's score from the `earlier` attempts before the one that waits for a person. The `stored` score stays if
 /// its attempt is not among them, for example because it was reopened.
-fn score_so_far(mut scored: Work, stored: Option<Given>) -> Option<Given> {
+fn score_so_far(mut earlier: Work, stored: Option<Given>) -> Option<Given> {
     if let Some(stored) = stored {
-        if scored.attempts.iter().all(|it| it.number != stored.attempt) {
+        if earlier.attempts.iter().all(|it| it.number != stored.attempt) {
             return Some(stored);
         }
         // The best attempt depends on the late days that it had, and the waiting attempt now decides those.
-        if scored.selection == Selection::FirstBest {
-            scored.selection = Selection::Chosen(stored.attempt);
+        if earlier.selection == Selection::FirstBest {
+            earlier.selection = Selection::Chosen(stored.attempt);
         }
     }
-    let Score { source, attempt, entered, waived, .. } = derive::derive(&[scored], &Bank::new())[0].score?;
+    let Score { source, attempt, entered, waived, .. } = derive::derive(&[earlier], &Bank::new())[0].score?;
     Some(Given { source, attempt, raw: Raw::Points(entered), waived })
 }
