@@ -106,11 +106,6 @@ impl Files {
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();
-        let bundle = Bundle::open(path)
-            .map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))?;
-        if bundle.upload_path() != path {
-            fs::copy(bundle.upload_path(), path).map_err(|error| Error::io(path, error))?;
-        }
-        Ok(bundle)
+        Bundle::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
     }
 }

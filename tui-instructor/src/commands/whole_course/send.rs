@@ -180,12 +180,23 @@ impl Sender<'_> {
     ) -> Result<()> {
         let (scratch, mut local, mut zips) = (Scratch::new()?, Vec::new(), Vec::new());
         let target = format!("{}/{}", self.course, request.assignment);
+        let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
+        let before = if request.base_version == 0 { None } else { self.session.call(get).await?.checker };
+        // Unchanged graded tests keep their rules, and the public tests follow them.
+        let (stored, mut keeps_rules) = (before.map(|it| it.files).unwrap_or_default(), false);
         for (name, files) in [("tests.zip", tests), (PUBLIC_TESTS, public)] {
             if files.is_empty() {
                 continue;
             }
             let path = scratch.path().join(local.len().to_string());
-            let bundle = self.files.lock().await.bundle(files, &path, self.session).await?;
+            let mut bundle = self.files.lock().await.bundle(files, &path, self.session).await?;
+            if name != PUBLIC_TESTS && bundle.upload_path() != path {
+                bundle.keep_rules(&stored, None)?;
+                keeps_rules = bundle.upload_path() == path;
+            }
+            if !keeps_rules && bundle.upload_path() != path {
+                fs::copy(bundle.upload_path(), &path).map_err(|error| Error::io(&path, error))?;
+            }
             if name != PUBLIC_TESTS {
                 let about_total = bundle.propose_total(request, self.session).await?;
                 let settings = request.settings.get_or_insert_default();
