@@ -4,7 +4,7 @@ use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::{COURSE, Place, Task};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
-use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
+use lectern_tui_kit::shared::discussion::WriteScreen;
 
 use crate::actions;
 use crate::model::AssignmentRef;
@@ -41,7 +41,7 @@ pub const TASKS: &[Task<Student>] = &[
         "thread ask {} --title TEXT --body TEXT",
         "new post question forum message instructor teacher ta help",
     )
-    .opens(|it, cx| cx.push(WriteScreen::question(&it.name, "", Role::Student))),
+    .opens(|it, cx| cx.push(WriteScreen::private_question(&it.name))),
     Task::new("Check in to a class", "", "attend 123456", "attendance present room code")
         .opens(|_, _| {})
         .then(&actions::ATTEND),

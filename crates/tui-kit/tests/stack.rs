@@ -18,7 +18,7 @@ use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::line::LineInput;
 use ratatui::layout::Rect;
 
-const DELETE: Action = Action::new("delete", &["d"], "delete", "Delete all notes.").in_bar();
+const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete all notes.").in_bar();
 const LOCKED: Action = Action::new("lock", &["L"], "lock", "Lock the notes.").in_bar();
 const SAVE: Action = Action::new("save", &["ctrl-s"], "save", "Save the note.").in_bar().in_text();
 const WRITE: Action = Action::new("write", &["w"], "write", "Write a letter.");
@@ -265,11 +265,11 @@ fn typed_or_pasted_text_does_not_trigger_actions() {
     let mut app = harness();
     app.keys("enter");
     app.type_text("quit?");
-    app.input(Input::Paste("d:q\n".into()));
-    app.assert_shows("> quit?d:q");
+    app.input(Input::Paste("x:q\n".into()));
+    app.assert_shows("> quit?x:q");
     app.assert_shows("notes / note");
     app.keys("ctrl-s");
-    assert!(app.effects().any(|effect| *effect == Effect::Save("quit?d:q".into())));
+    assert!(app.effects().any(|effect| *effect == Effect::Save("quit?x:q".into())));
 }
 
 #[test]
@@ -297,7 +297,7 @@ fn discarding_unsaved_text_needs_confirmation() {
 #[test]
 fn quit_waits_for_pending_writes() {
     let mut app = harness();
-    app.keys("d y q");
+    app.keys("x y q");
     app.assert_shows("Quitting once 1 change");
     assert!(!app.app().has_ended());
     let deletion = app.take(|effect| *effect == Effect::Delete).unwrap();
@@ -449,7 +449,7 @@ fn disabled_action_is_hidden_but_explains_itself() {
 fn narrow_key_bar_still_shows_back_and_help() {
     let mut app = harness();
     app.size = (58, 12);
-    app.assert_shows("d delete  enter open  esc back  ? help  : find");
+    app.assert_shows("x delete  enter open  esc back  ? help  : find");
     app.size = (42, 12);
     app.assert_shows("enter open  esc back  ? help");
 }
@@ -466,7 +466,7 @@ fn palette_finds_action_by_partial_name() {
 #[test]
 fn bar_actions_are_clickable() {
     let mut app = harness();
-    app.assert_shows("d delete");
+    app.assert_shows("x delete");
     app.click(1, 23);
     app.assert_shows("Delete all notes?");
 }
@@ -509,7 +509,7 @@ proptest::proptest! {
     fn random_keys_never_panic(
         steps in proptest::collection::vec((0_usize..20, 0_u16..300, 0_u16..100), 0..60),
     ) {
-        let keys = ["enter", "esc", "d", "y", "q", ":", "?", "j", "x", "ctrl-s", "ctrl-c", "tab", "C", "ctrl-r", "up", "L", "ctrl-l", "backspace", "/", "n"];
+        let keys = ["enter", "esc", "x", "y", "q", ":", "?", "j", "d", "ctrl-s", "ctrl-c", "tab", "C", "ctrl-r", "up", "L", "ctrl-l", "backspace", "/", "n"];
         let mut app = harness();
         for (key, width, height) in steps {
             app.size = (width, height);

@@ -194,10 +194,37 @@ async fn course_zone(course: &CourseArg, session: &Session) -> Result<jiff::tz::
     dates::zone(&course::get(course, session).await?.time_zone)
 }
 
+/// Returns the first heading of a page or notebook, or else the file's name without its extension.
+pub fn title_of(file: &Path) -> String {
+    let heading = lectern_markdown::Format::of(&file.to_string_lossy())
+        .and_then(|format| lectern_markdown::title(&std::fs::read_to_string(file).ok()?, format))
+        .filter(|heading| (1..=MAX_HEADING_CHARS).contains(&heading.chars().count()));
+    heading.unwrap_or_else(|| file.file_stem().unwrap_or_default().to_string_lossy().into_owned())
+}
+
+/// A longer heading is a sentence, and may exceed the server's limit for titles.
+const MAX_HEADING_CHARS: usize = 100;
+
 /// Derives a slug of at most 40 characters from `stem`, which is a file name without its extension.
 pub fn slug_of(stem: &str) -> String {
     let lower = stem.to_lowercase();
     let parts: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();
     let slug: String = parts.join("-").chars().take(40).collect();
     if slug.is_empty() { "material".into() } else { slug }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn title_is_the_first_heading_or_the_name() {
+        let dir = tempfile::tempdir().unwrap();
+        let title = |name: &str, text: &str| {
+            std::fs::write(dir.path().join(name), text).unwrap();
+            title_of(&dir.path().join(name))
+        };
+        assert_eq!(title("week4.md", "# Week 4: Dictionaries\n"), "Week 4: Dictionaries");
+        assert_eq!([title("plain.md", "No heading."), title("loop.py", "# a comment")], ["plain", "loop"]);
+    }
 }

@@ -64,7 +64,7 @@ pub mod whole_course;
 pub use account::format_rights;
 pub use extension::accepted_message;
 pub use grader::reassigned_message;
-pub use material::slug_of;
+pub use material::{slug_of, title_of};
 pub use outage::default_extension_seconds;
 pub use quiz::{format_share, format_two_decimals};
 pub use roster::section_of;

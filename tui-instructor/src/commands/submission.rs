@@ -147,7 +147,9 @@ pub async fn next(session: &Session) -> Result<()> {
             ..Default::default()
         })
         .await?;
-        to_post.extend(assignments.iter().filter(|it| grades_to_post(it) > 0).cloned());
+        if course.state() != v1::CourseState::Completed && !course.done {
+            to_post.extend(assignments.iter().filter(|it| grades_to_post(it) > 0).cloned());
+        }
         waiting.extend(
             assignments.into_iter().filter(|it| it.counts.as_ref().is_some_and(|counts| counts.needs_grading > 0)),
         );

@@ -39,7 +39,7 @@ macro_rules! changes {
             AddMaterial {
                 /// The file to upload.
                 path: PathBuf,
-                /// The request. Its upload id is filled in after the upload.
+                /// The request. Its upload id is filled in after the upload, and an empty title from the file.
                 request: v1::CreateMaterialRequest,
             },
             /// Uploads a file and replaces a material's file with it.
@@ -171,6 +171,9 @@ macro_rules! changes {
             Ok(match change {
                 $(Change::$name(request) => Made::$name(boxed_call(session, key, request, reply).await?),)*
                 Change::AddMaterial { path, mut request } => {
+                    if request.title.is_empty() {
+                        request.title = crate::commands::title_of(&path);
+                    }
                     request.upload_id = env.upload(key, &request.course, None, &[path], reply).await?;
                     Made::CreateMaterial(call_with_key(session, key, request, reply).await?)
                 }

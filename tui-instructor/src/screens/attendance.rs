@@ -63,6 +63,8 @@ pub struct AttendanceScreen {
     marks: Vec<ConfirmedChange<Change>>,
     /// The usernames that were marked on this screen. The list shows a mark only once it has been read again.
     marked_here: BTreeSet<String>,
+    /// The open question whether to mark everyone else as present.
+    rest_present: Option<RequestId>,
     room_change: ConfirmedChange<Change>,
 }
 
@@ -79,6 +81,7 @@ impl AttendanceScreen {
             showing_code: false,
             marks: Vec::new(),
             marked_here: BTreeSet::new(),
+            rest_present: None,
             room_change: ConfirmedChange::default(),
         }
     }
@@ -140,22 +143,27 @@ impl AttendanceScreen {
     fn unmarked(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
         let is_marked_here =
             |row: &v1::AttendanceRow| self.marked_here.contains(&words::username(row.student.as_ref()));
-        self.room().filter(move |row| state(row).is_empty() && !is_marked_here(row))
+        self.room().filter(move |row| state(row).is_empty() && !row.away && !is_marked_here(row))
     }
 
     fn confirm_rest_present(&mut self, cx: &mut Cx<'_>) {
-        let users: Vec<String> = self.unmarked().map(|row| words::username(row.student.as_ref())).collect();
         let question = Confirm {
-            question: format!("Mark {} as present?", text::count(users.len() as u64, "student")),
+            question: format!("Mark {} as present?", text::count(self.unmarked().count() as u64, "student")),
             consequence: "Students who already have a mark keep it.".into(),
             yes: "mark present".into(),
         };
+        self.rest_present = Some(cx.confirm(question));
+    }
+
+    /// Chooses the students only now, because a colleague may have marked some while the question was open.
+    fn mark_rest_present(&mut self, cx: &mut Cx<'_>) {
+        let users: Vec<String> = self.unmarked().map(|row| words::username(row.student.as_ref())).collect();
         let mark = |some: &[String]| {
             let request = self.mark_request(Presence::Present);
             Change::MarkAttendance(v1::MarkAttendanceRequest { users: some.to_vec(), ..request })
         };
         let change = Change::Several(users.chunks(MAX_MARKED_AT_ONCE).map(mark).collect());
-        self.room_change.ask(question, change, cx);
+        self.room_change.send(change, cx);
     }
 
     fn confirm_rest_absent(&mut self, cx: &mut Cx<'_>) {
@@ -308,7 +316,11 @@ impl Screen<Instructor> for AttendanceScreen {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.room_change.confirmed(request, cx);
+        if self.rest_present.take_if(|asked| *asked == request).is_some() {
+            self.mark_rest_present(cx);
+        } else {
+            self.room_change.confirmed(request, cx);
+        }
     }
 
     fn changed(&mut self, change: &Changed, cx: &mut Cx<'_>) {

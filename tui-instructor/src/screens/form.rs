@@ -363,7 +363,7 @@ impl Screen<Instructor> for FormScreen {
                 if let Some(path) = path {
                     let notice = format!("Saved as {path}; only you can read it.");
                     match &self.warning {
-                        Some(warning) => cx.toast(Tone::Bad, format!("{notice} {warning}")),
+                        Some(warning) => cx.toast(Tone::Plain, format!("{notice} {warning}")),
                         None => cx.toast(Tone::Good, notice),
                     }
                 }

@@ -200,7 +200,7 @@ fn module_field(modules: &[v1::Module]) -> Field {
 fn add_form(course: &str, modules: &[v1::Module], preselected: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "File").required().hint("PDF, text, Markdown, or anything else"),
-        Field::text("title", "Title").hint("the file's name, when left empty"),
+        Field::text("title", "Title").hint("its first heading or its name, when left empty"),
         Field::text("slug", "Short name").hint("made from the file's name, when left empty").check(check_slug),
         module_field(modules).value(preselected.map_or("", |module| &module.module_id)),
         Field::start_date("release", "Released"),
@@ -209,11 +209,11 @@ fn add_form(course: &str, modules: &[v1::Module], preselected: Option<&v1::Modul
     FormScreen::new("Add a material", "the new material", form, move |form| {
         let path = import::one_path(form, "file")?;
         let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
-        let or_stem = |typed: String, fallback: String| if typed.is_empty() { fallback } else { typed };
+        let slug = form.text("slug");
         let request = v1::CreateMaterialRequest {
             course: course.clone(),
-            slug: or_stem(form.text("slug"), crate::commands::slug_of(&stem)),
-            title: or_stem(form.text("title"), stem.clone()),
+            slug: if slug.is_empty() { crate::commands::slug_of(&stem) } else { slug },
+            title: form.text("title"),
             module_id: form.choice("module").to_owned(),
             upload_id: String::new(),
             release_at_ms: form.date("release"),
@@ -225,7 +225,7 @@ fn add_form(course: &str, modules: &[v1::Module], preselected: Option<&v1::Modul
     .note("Students see it immediately, or from its release date.")
     .on_success(|made, cx| {
         if let Made::CreateMaterial(v1::CreateMaterialResponse { material: Some(material) }) = made {
-            cx.toast(Tone::Good, format!("Added {}.", material.slug));
+            cx.toast(Tone::Good, format!("Added \"{}\".", text::clean(&material.title)));
         }
     })
 }

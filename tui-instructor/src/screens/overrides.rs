@@ -23,7 +23,6 @@ use super::course_form::zone_of;
 use super::fields::{check_number, earlier_date, number, reason, toggle};
 use super::form::{FieldError, FormScreen};
 use super::listing::{Listing, Rows};
-use super::people::has_page;
 use super::words;
 use crate::actions::{self, DELETE};
 use crate::effects::{Change, Effect, Made, Message, Read};
@@ -125,7 +124,9 @@ impl ExtensionLoader {
 pub fn form(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> FormScreen {
     let zone = zone_of(&hw.course, model);
     let members = model.cache.people.get(&hw.course).into_iter().flatten();
-    let students: Rc<[v1::PersonRef]> = members.filter(|it| has_page(it)).filter_map(|it| it.person.clone()).collect();
+    // Inactive students are included, or their username could match the start of somebody else's name.
+    let is_student = |it: &&v1::Enrollment| it.r#type() == v1::EnrollmentType::Student;
+    let students: Rc<[v1::PersonRef]> = members.filter(is_student).filter_map(|it| it.person.clone()).collect();
     let mut fields = Vec::new();
     if is_new(extension) {
         fields.extend([

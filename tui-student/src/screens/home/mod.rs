@@ -135,7 +135,8 @@ impl Home {
         let mut unread = home.unread;
         unread.sort_by_key(|item| item.announcement_id.is_empty());
         self.unread.set_rows(unread);
-        self.grades.set_rows(home.grades);
+        // A meeting that doesn't count has the score 0 of 0.
+        self.grades.set_rows(home.grades.into_iter().filter(|it| it.points_possible != 0 || it.score != 0).collect());
         if !self.is_shown(self.focus) {
             self.move_focus(1);
         }

@@ -120,6 +120,12 @@ impl<P: SharedScreens> WriteScreen<P> {
         Self::new(course, Kind::Question { assignment, private: false, anonymous: false, tutor: false, role })
     }
 
+    /// Creates a screen for a student's question that only the staff see, unless the student changes that.
+    pub fn private_question(course: &str) -> Self {
+        let (assignment, role) = (String::new(), Role::Student);
+        Self::new(course, Kind::Question { assignment, private: true, anonymous: false, tutor: false, role })
+    }
+
     /// Creates a screen for a regrade request. The title field holds the criterion, which is optional. The body is
     /// required, so it gets the focus first.
     pub fn regrade(course: &str, assignment: &str) -> Self {
