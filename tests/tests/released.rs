@@ -179,7 +179,7 @@ fn released_subcommands_and_options_are_accepted() {
             [_, _, option, _] => format!("{option} 1"),
             _ => panic!("four columns: {row:?}"),
         };
-        let ask = |line: &str| ask_for_help(program, subcommand, &Vec::from_iter(line.split_whitespace()));
+        let ask = |line: &str| ask_for_help(program, subcommand, &line.split_whitespace().collect::<Vec<_>>());
         // Starting a program is slow, so try all options at once. Help appears only if each of them was accepted.
         let options: Vec<_> = rows.iter().map(arguments).collect();
         if !ask(&options.join(" ")).status.success() {

@@ -67,6 +67,7 @@ pub(super) fn choose_by_series(paths: &[&str], selection: &Selection, mut taken:
         by_series.entry(series(path, selection)).or_default().push(index);
     }
     let mut chosen = vec![String::new(); paths.len()];
+    #[allow(clippy::needless_range_loop, reason = "the position is used in every list")]
     for position in 0..lists.iter().map(Vec::len).max().unwrap_or(0) {
         let key = |index: &usize| &lists[*index][position];
         let mut wanted: BTreeMap<&String, usize> = BTreeMap::new();

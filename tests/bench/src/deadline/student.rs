@@ -53,7 +53,7 @@ impl Plan {
         for file in (0..FILES).filter(|_| submits_after.is_some()) {
             let mut noise = [0; FILE_BYTES / 2];
             blake3::Hasher::new().update(format!("{number}/{file}").as_bytes()).finalize_xof().fill(&mut noise);
-            fs::write(plan.work().join(format!("part{file}.py")), lectern_client::to_hex(&noise))?;
+            fs::write(plan.work().join(format!("part{file}.py")), lectern_client::to_hex(noise))?;
         }
         Ok(plan)
     }
