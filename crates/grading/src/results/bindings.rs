@@ -41,14 +41,6 @@ pub fn bind(policy: &GradingPolicy, outline: &Outline<'_>, occasion: Occasion) -
     let complete = compile(policy, &outline, true);
     if occasion == Occasion::Saved {
         outline.bindings.repeated_ids = repeated(&complete, &published);
-    } else {
-        // An assignment that was alone in its group keeps its meaning when a draft appears beside it.
-        for id in repeated(&complete, &published) {
-            let is_alone = complete.pairs.repeated.iter().any(|at| complete.catalog.assignments[*at].id == id);
-            if !is_alone && !outline.bindings.repeated_ids.contains(&id) {
-                outline.bindings.repeated_ids.push(id);
-            }
-        }
     }
     let groups: Vec<usize> = complete.pairs.positional.union(&program.pairs.positional).copied().collect();
     let orders: Vec<Vec<BoundPlaces>> = groups.iter().map(|group| orders(catalog, *group)).collect();
