@@ -38,7 +38,7 @@ SKIP_DECORATOR = re.compile(r"^\s*@(unittest\.)?skip\b", re.MULTILINE)
 def is_switched_off(item: Any) -> bool:
     """Returns true if a test is always skipped. A conditional skip may depend on the student's code."""
     for owner in (getattr(item, "cls", None), getattr(item, "function", None)):
-        if getattr(owner, "__unittest_skip__", False):
+        if owner is not None and getattr(owner, "__unittest_skip__", False):
             with contextlib.suppress(OSError, TypeError):
                 decorators = re.split(r"(?m)^\s*(?:class|def|async) ", inspect.getsource(owner))[0]
                 if SKIP_DECORATOR.search(decorators):
