@@ -129,8 +129,12 @@ fn only_files_are_refused_when_disk_space_is_low() {
     for disk in &disks {
         disk.resize(BELOW_RESERVE_MIB);
     }
-    let refused =
-        wait::until("files to be refused", TIMEOUT, || Some(submit_file(&class, 3)).filter(|result| result.code != 0));
+    // Each try needs a new file, because one that the cluster has accepted is not sent again.
+    let mut seed = 2;
+    let refused = wait::until("files to be refused", TIMEOUT, || {
+        seed += 1;
+        Some(submit_file(&class, seed)).filter(|result| result.code != 0)
+    });
     let refused = refused.refused(1, "DISKS_FULL");
     assert!(refused["error"]["message"].as_str().is_some_and(|message| message.contains("deletions still work")));
     wait::until("the status to report low disk space", TIMEOUT, || {
@@ -143,7 +147,7 @@ fn only_files_are_refused_when_disk_space_is_low() {
     for disk in &disks {
         disk.resize(LARGE_DISK_MIB);
     }
-    wait::until("files to be accepted again", TIMEOUT, || (submit_file(&class, 3).code == 0).then_some(()));
+    wait::until("files to be accepted again", TIMEOUT, || (submit_file(&class, seed).code == 0).then_some(()));
     class.cluster.assert_none_stopped();
 }
 
