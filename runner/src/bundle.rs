@@ -5,12 +5,13 @@ use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use lectern_cli::bundle::MAX_FILES;
-use lectern_cli::protection::{Protection, WITHHELD_FILES};
-use lectern_cli::test_files::TestFiles;
-use lectern_cli::test_rules::Rules;
-use lectern_cli::zip_file::{check_size, decode_entry_name, is_os_metadata};
-use lectern_cli::{Error, Result, tar};
+use lectern_bundle::MAX_FILES;
+use lectern_bundle::protection::{Protection, WITHHELD_FILES};
+use lectern_bundle::test_files::TestFiles;
+use lectern_bundle::test_rules::Rules;
+use lectern_files::tar;
+use lectern_files::zip_file::{check_size, decode_entry_name, is_os_metadata};
+use lectern_session::{Error, Result};
 use rustix::fs::FileType;
 use zip::ZipArchive;
 

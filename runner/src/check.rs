@@ -6,10 +6,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use lectern_cli::protection::WITHHELD_FILES;
-use lectern_cli::test_files::{LIST_FILE, Layout};
-use lectern_cli::test_rules::Rules;
-use lectern_cli::{Error, Result};
+use lectern_bundle::protection::WITHHELD_FILES;
+use lectern_bundle::test_files::{LIST_FILE, Layout};
+use lectern_bundle::test_rules::Rules;
+use lectern_session::{Error, Result};
 
 use crate::environment::{Environment, OFFLINE_APT, SHARED_FOLDER};
 use crate::helper::Helper;

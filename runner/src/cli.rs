@@ -4,11 +4,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand};
-use lectern_cli::args::{GLOBAL_OPTIONS, duration};
-use lectern_cli::runner::NewTestsArgs;
+use lectern_cli::checks::runner::NewTestsArgs;
 use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
 use lectern_runner::{Limits, System};
+use lectern_session::args::{GLOBAL_OPTIONS, duration};
 use lectern_setup::InstallArgs;
 
 use crate::images::ImageCommand;

@@ -5,19 +5,19 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::CommandFactory as _;
-use lectern_cli::{Error, Result, input, output};
 use lectern_client::ClusterAddress;
 use lectern_runner::{
     Bundle, Environment, Finding, ImageRef, LimitReached, Machine, Outcome, Runner, System, Visibility, Work,
     check_requirements, describe_difference,
 };
+use lectern_session::{Error, Result, input, output};
 use serde_json::json;
 
 use crate::cli::{Cli, Command, ConfigArg, TryArgs, VerifyArgs};
 use crate::{display, images, new_tests, serve, verify};
 
 pub fn main() -> ExitCode {
-    let cli: Cli = match lectern_cli::parse() {
+    let cli: Cli = match lectern_session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
@@ -117,7 +117,7 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     let disagreement = if args.twice { describe_difference(&outcome, &check()?) } else { None };
     if args.as_student {
         let check = display::to_student(&outcome, bundle.protection.is_enforced());
-        output::show(cli.json, json!({ "check": lectern_cli::check::to_json(&check) }), || {
+        output::show(cli.json, json!({ "check": lectern_cli::checks::check::to_json(&check) }), || {
             display::format_check(&check, false)
         });
     } else if cli.json {

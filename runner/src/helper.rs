@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::check::{PROGRAMS, Workspace};
 use crate::{StateDir, System};

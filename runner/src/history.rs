@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use lectern_cli::Result;
+use lectern_session::Result;
 
 use crate::check::{Step, Workspace};
 use crate::process;

@@ -3,8 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use lectern_cli::{Result, output, table};
 use lectern_runner::{DEFAULT_IMAGE, ImageRef, Images, Mirrors, StateDir};
+use lectern_session::{Result, output};
+use lectern_text::table;
 use serde_json::json;
 
 /// The subcommands of `image`.

@@ -3,12 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::process::{Program, shell};
 use crate::root::{Layer, Root};
-use crate::{DEFAULT_IMAGE, Images, Limits, StateDir, System};
-use crate::{cgroup, user_ids};
+use crate::{DEFAULT_IMAGE, Images, Limits, StateDir, System, cgroup, user_ids};
 
 /// The oldest bubblewrap version that the runner was tried with.
 pub const MIN_BUBBLEWRAP_VERSION: (u32, u32) = (0, 8);

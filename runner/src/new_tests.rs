@@ -4,14 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_cli::protection::WITHHELD_FILES;
-use lectern_cli::runner::NewTestsArgs;
-use lectern_cli::{Error, Result, input, output, text};
+use lectern_bundle::protection::WITHHELD_FILES;
+use lectern_cli::checks::runner::NewTestsArgs;
 use lectern_client::walk_directory;
 use lectern_diagnosis::SourceFile;
 use lectern_runner::{
     Bundle, Example, ImageRef, Limits, Outcome, Recipe, Runner, Status, TESTS_FILE, Work, truncate_middle,
 };
+use lectern_session::{Error, Result, input, output};
+use lectern_text as text;
 use serde_json::json;
 
 /// The extensions of expected outputs and notes, which often lie beside inputs.

@@ -1,6 +1,6 @@
 //! The outcome of a check: test results with exact scores, and their visibility to students.
 
-pub use lectern_cli::classroom::parse_points;
+pub use lectern_bundle::classroom::parse_points;
 use lectern_grading::points as decimal;
 use serde_json::{Map, Value, json};
 

@@ -3,13 +3,12 @@
 //! With the host's system, programs see `/usr` and a copy of the world-readable files in `/etc`. They can't see home
 //! folders or keys, and `/var` contains only the records of installed packages.
 
-use std::fmt;
-use std::fs;
 use std::io::{self, Write as _};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
+use std::{fmt, fs};
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::process::UserMapping;
 use crate::{Bundle, DEFAULT_IMAGE, Image, ImageRef, Images, Runner, StateDir};

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Command;
 
-use lectern_cli::test_rules::Rules;
+use lectern_bundle::test_rules::Rules;
 use lectern_runner::{Bundle, Limits, Machine, Outcome, Runner, System, Work};
 use serde_json::json;
 
@@ -167,7 +167,7 @@ fn checker_from_release_0_3_keeps_its_rules() {
             Outcome::Failed { reason, .. } => reason,
         }
     };
-    let upload = lectern_cli::bundle::Bundle::open(&fixture.path("bundle")).unwrap();
+    let upload = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap();
     assert_eq!([score(&fixture.path("bundle")), score(upload.upload_path())], ["3", "0"]);
 
     // A student's program hands such tests to the local runner like this.
@@ -204,7 +204,7 @@ fn declared_total_is_the_runners_maximum() {
     let workflow = json!({"jobs": {"grade": {"steps": [step("a"), step("b"), reporter]}}}).to_string();
     for (list_path, total) in [("autograding.json", "1.5"), (".github/classroom/autograding.json", "4")] {
         let fixture = Fixture::new().bundle(list_path, &list).bundle(".github/workflows/classroom.yml", &workflow);
-        let declared = lectern_cli::bundle::Bundle::open(&fixture.path("bundle")).unwrap().declared_total.unwrap();
+        let declared = lectern_bundle::Bundle::open(&fixture.path("bundle")).unwrap().declared_total.unwrap();
         assert_eq!((fixture.check(&[]).score(), &*lectern_grading::points::format(declared)), (total, total));
     }
 }

@@ -6,37 +6,35 @@
 //! the screens' shared state, and `effects` performs calls and file I/O. Start reading at `program`, which connects
 //! these parts to `lectern_tui_kit`.
 
-mod actions;
-mod builder;
-mod cli;
-mod commands;
-mod diff;
-mod effects;
-mod end_of_term;
-mod grade_drafts;
-mod meeting;
-mod model;
-mod places;
-mod private_files;
-mod program;
-mod rehearsal;
-mod retry;
+mod admin;
+mod app;
+mod assignments;
+mod autograding;
+mod courses;
+mod deadlines;
+mod grading;
+mod home;
+mod legacy;
+mod messages;
+mod people;
+mod quizzes;
+mod results;
 mod rule_change;
-mod screens;
-mod tasks;
 #[cfg(test)]
 mod tests;
+mod ui;
 
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use lectern_cli::args::GlobalArgs;
+use lectern_session::args::GlobalArgs;
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
 
-use effects::Env;
-use model::Model;
-use screens::home::HomeScreen;
+use app::effects::Env;
+use app::model::Model;
+use app::{cli, dispatch};
+use home::HomeScreen;
 
 /// Runs `lectern-instructor`.
 pub fn main() -> ExitCode {
@@ -44,16 +42,16 @@ pub fn main() -> ExitCode {
 }
 
 fn run() -> ExitCode {
-    let cli: cli::Cli = match lectern_cli::parse() {
+    let cli: cli::Cli = match lectern_session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
     match cli.command {
-        None if cli.global.json => lectern_cli::no_subcommand(),
+        None if cli.global.json => lectern_session::no_subcommand(),
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
-            lectern_cli::run(command, move |_| global.clone(), commands::run)
+            lectern_session::run(command, move |_| global.clone(), dispatch::run)
         }
         None => launch(&cli.global, cli.tui, |session| {
             let model = Model { account: account::State::from_session(&session), ..Model::default() };

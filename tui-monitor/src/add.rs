@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use lectern_cli::account::revoked_note;
 use lectern_cli::cluster::Cluster;
-use lectern_cli::shared::revoked_note;
-use lectern_cli::{Error, Result, Session, output, text};
 use lectern_client::{Code, CreatedSecret};
 use lectern_proto::v1::{Worker, WorkerKind};
+use lectern_session::{Error, Result, Session, output};
 use lectern_setup::JoinTokenText;
+use lectern_text as text;
 use serde_json::json;
 
 use crate::cli::parse_lifetime;

@@ -1,7 +1,9 @@
 //! The `admin-code` subcommand, which restores an administrator's access when no other administrator can help.
 
-use lectern_cli::{Result, Session, json, text};
+use lectern_cli::json;
 use lectern_proto::v1;
+use lectern_session::{Result, Session};
+use lectern_text as text;
 
 use crate::orders::explain_no_leader;
 

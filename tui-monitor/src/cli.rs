@@ -4,8 +4,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
-use lectern_cli::args::{GLOBAL_OPTIONS, GlobalArgs, duration};
 use lectern_client::{OwnCertificate, is_operator_name};
+use lectern_session::args::{GLOBAL_OPTIONS, GlobalArgs, duration};
 use lectern_tui_kit::guide::GuideCommand;
 use lectern_tui_kit::settings::TuiArgs;
 

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use lectern_setup::local_operator::{CERTIFICATE, DATA_DIR, FOLDER, KEY, NODES};
 
 use crate::cli::Cli;

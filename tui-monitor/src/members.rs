@@ -1,10 +1,12 @@
 //! The `members` subcommand, which shows the cluster's members, their health, the next planned change and past changes.
 
 use lectern_cli::cluster::{Cluster, Member, member_status_label};
-use lectern_cli::format::rfc3339;
-use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Error, Result, Session, json as shared, text};
+use lectern_cli::json as shared;
 use lectern_proto::v1::{self, Membership};
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
+use lectern_text::format::rfc3339;
+use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use crate::orders::{explain_no_leader, sentence};

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use lectern_cli::Error;
 use lectern_cli::cluster::Cluster;
 use lectern_client::Client;
 use lectern_proto::v1::{self, MemberStanding};
+use lectern_session::Error;
 
 /// An operator command that targets one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,9 +4,10 @@
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::Cluster;
-use lectern_cli::{Error, Result, Session, input, output, text};
 use lectern_client::Code;
 use lectern_proto::v1::MemberStanding;
+use lectern_session::{Error, Result, Session, input, output};
+use lectern_text as text;
 use serde_json::json;
 
 use crate::cli::{MemberRole, NodeCommandArgs, WaitArg};

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::Cluster;
-use lectern_cli::{Error, Result, Session, output, text};
 use lectern_proto::v1::PurgeDisksRequest;
+use lectern_session::{Error, Result, Session, output};
+use lectern_text as text;
 use serde_json::json;
 
 use crate::orders::explain_no_leader;

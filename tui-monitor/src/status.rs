@@ -3,8 +3,9 @@
 use std::time::{Duration, Instant};
 
 use lectern_cli::cluster::{Cluster, Member};
-use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Result, Session, output, text};
+use lectern_session::{Result, Session, output};
+use lectern_text as text;
+use lectern_text::table::{cut, keep, spare};
 use lectern_tui_kit::guide;
 
 use crate::cli::{Cli, Command, MembersCommand, WaitArg};

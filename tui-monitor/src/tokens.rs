@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use lectern_cli::format::rfc3339;
-use lectern_cli::shared::revoked_note;
-use lectern_cli::table::{cut, keep, spare};
-use lectern_cli::{Error, Result, Session, json as shared, output, text};
+use lectern_cli::account::revoked_note;
+use lectern_cli::json as shared;
 use lectern_client::{Code, CreatedSecret, ListedSecret};
 use lectern_proto::v1;
+use lectern_session::{Error, Result, Session, output};
+use lectern_text as text;
+use lectern_text::format::rfc3339;
+use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
 use crate::cli::TokenCommand;

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use lectern_cli::{Session, local_drafts};
+use lectern_cli::coursework::local_drafts;
 use lectern_client::new_key;
 use lectern_proto::v1::Answer;
+use lectern_session::Session;
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 

@@ -8,9 +8,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use lectern_cli::Session;
 use lectern_client::{Dirs, Profiles, private_file};
 use lectern_proto::v1;
+use lectern_session::Session;
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;

@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
+use lectern_client::WatchItem;
 use lectern_proto::v1::EventKind;
-use lectern_tui_kit::program::Change;
 
 /// Forgetting a save only costs a read.
 const MAX_SAVES: usize = 16;
@@ -21,8 +21,8 @@ impl Echoes {
 
     /// Returns true if `change` is the echo of a save. A save has one echo, so a teammate's save in the same
     /// millisecond still counts as a change.
-    pub fn take(&mut self, change: &Change) -> bool {
-        let Change::Event(event) = change else { return false };
+    pub fn take(&mut self, change: &WatchItem) -> bool {
+        let WatchItem::Event(event) = change else { return false };
         let found = self.0.iter().position(|save| *save == (event.kind(), event.at_ms));
         found.and_then(|at| self.0.remove(at)).is_some()
     }

@@ -3,10 +3,11 @@
 
 use std::path::Path;
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Result, Session, submission, transfer};
+use lectern_cli::coursework::{submission, transfer};
 use lectern_diagnosis::{SourceFile, TestQuestion, split_hint};
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session};
 
 /// Files above this size are assumed to be data rather than code, so only their names are used.
 const MAX_FILE_BYTES: u64 = 256 << 10;
@@ -87,7 +88,7 @@ pub fn describe_sending(question: &TestQuestion, asked_of: v1::AskedOf) -> Strin
         "This sends the test's result and {content} to {receiver}. They are saved in a private thread that only you and \
          the staff can read."
     );
-    lectern_cli::text::clean(&notice)
+    lectern_text::clean(&notice)
 }
 
 /// Builds the request that posts a question in a private thread.

@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
-use lectern_cli::calendar::CalendarCommand;
-use lectern_cli::material::ReadCommand;
-use lectern_cli::shared::SharedCommand;
-use lectern_cli::{Error, Result, guest};
+use lectern_cli::account::SharedCommand;
+use lectern_cli::courses::calendar::CalendarCommand;
+use lectern_cli::courses::material::ReadCommand;
+use lectern_session::{Error, Result, guest};
 use lectern_tui_kit::guide::GuideCommand;
 
 use crate::cli::{AssignmentCommand, CheckCommand, Cli, Command, GradeCommand, ReceiptCommand, SubmissionCommand};

@@ -15,6 +15,7 @@ mod echoes;
 mod effects;
 mod failed_test;
 mod guest;
+mod labels;
 mod last_home;
 mod model;
 mod places;
@@ -25,11 +26,10 @@ mod stale_home;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod words;
 
 use std::process::ExitCode;
 
-use lectern_cli::args::GlobalArgs;
+use lectern_session::args::GlobalArgs;
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
 
@@ -43,21 +43,21 @@ pub fn main() -> ExitCode {
 }
 
 fn run() -> ExitCode {
-    let cli: cli::Cli = match lectern_cli::parse() {
+    let cli: cli::Cli = match lectern_session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
-    if lectern_cli::guest::is_on()
+    if lectern_session::guest::is_on()
         && let Err(error) = guest::require_allowed(&cli)
     {
-        return lectern_cli::output::fail(&error, cli.global.json);
+        return lectern_session::output::fail(&error, cli.global.json);
     }
     match cli.command {
-        None if cli.global.json => lectern_cli::no_subcommand(),
+        None if cli.global.json => lectern_session::no_subcommand(),
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
-            lectern_cli::run(command, |_| global.clone(), commands::run)
+            lectern_session::run(command, |_| global.clone(), commands::run)
         }
         None => full_screen(&cli),
     }
@@ -66,7 +66,7 @@ fn run() -> ExitCode {
 fn full_screen(cli: &cli::Cli) -> ExitCode {
     launch(&cli.global, cli.tui, |session| {
         let mut model = Model::new(account::State::from_session(&session));
-        if lectern_cli::guest::is_on() {
+        if lectern_session::guest::is_on() {
             // Hide the node's address. Guests only know the ssh gate's name.
             model.account.server.clear();
         }

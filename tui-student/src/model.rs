@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-pub use lectern_cli::args::AssignmentRef;
 use lectern_proto::v1;
+pub use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::shared::account;
 
@@ -40,7 +40,7 @@ pub struct Grades {
     /// One grade per assignment.
     pub rows: Vec<v1::MyGrade>,
     /// The what-if scores that were asked for, and their result.
-    pub what_if: Option<(lectern_cli::what_if::Scores, v1::GradeProjection)>,
+    pub what_if: Option<(lectern_cli::grading::what_if::Scores, v1::GradeProjection)>,
     /// The course's assignment groups.
     pub groups: Vec<v1::AssignmentGroup>,
     /// The total for each group, followed by the total for ungrouped assignments.

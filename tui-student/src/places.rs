@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use lectern_cli::home::deadline;
-use lectern_cli::text;
+use lectern_cli::courses::home::deadline;
 use lectern_proto::v1;
+use lectern_text as text;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::remote::RequestId;
@@ -125,7 +125,7 @@ pub fn preview(place: &Place, model: &Model) -> Option<String> {
         ASSIGNMENT => Some(model.assignment(&AssignmentRef::new(course, slug))?.settings.as_ref()?.description.clone()),
         PAGE => {
             let page = model.finder.first_pages.get(&place.name).filter(|page| !page.is_empty())?;
-            let markdown = lectern_cli::material::page_markdown(material_of(place, model)?, page);
+            let markdown = lectern_cli::courses::material::page_markdown(material_of(place, model)?, page);
             Some(markdown.unwrap_or_else(|| plain_text_as_markdown(page)))
         }
         _ => None,
@@ -169,7 +169,7 @@ pub fn all(model: &Model) -> Vec<Place> {
         places.extend(TITLES.iter().map(|title| place(&title.to_lowercase(), title, TAB)));
         places.extend(COURSE_SCREENS.map(|(name, title, words)| place(name, title, SCREEN).with_keywords(words)));
     }
-    let screens = SCREENS.into_iter().filter(|(name, _)| *name != "outbox" || !lectern_cli::guest::is_on());
+    let screens = SCREENS.into_iter().filter(|(name, _)| *name != "outbox" || !lectern_session::guest::is_on());
     places.extend(screens.map(|(name, title)| Place::new(name, title, SCREEN)));
     places
 }
@@ -194,7 +194,7 @@ fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
         };
         details.extend(it.has_checker.then(|| detail("Tests of", TESTS)));
         details.extend(mine.score.map(|score| {
-            let facts = vec![crate::words::format_score(score, settings.points_possible)];
+            let facts = vec![crate::labels::format_score(score, settings.points_possible)];
             detail("Feedback on", FEEDBACK).with_facts(facts).with_keywords("grade rubric regrade")
         }));
     }
@@ -209,7 +209,7 @@ fn assignments(home: &v1::GetHomeResponse, model: &Model) -> Vec<Place> {
             .get(course)
             .into_iter()
             .flatten()
-            .any(|it| it.slug == slug && lectern_cli::quiz::is_quiz(it));
+            .any(|it| it.slug == slug && lectern_cli::quizzes::quiz::is_quiz(it));
         place.tags.extend(is_quiz.then_some(QUIZ));
     }
     places.extend(details);

@@ -1,13 +1,13 @@
 //! Connects the student program to `lectern_tui_kit` by implementing its `Program` and `SharedScreens` traits.
 
-use lectern_cli::guest;
-use lectern_cli::submission::explain_still_counts;
-use lectern_client::Dirs;
+use lectern_cli::coursework::submission::explain_still_counts;
+use lectern_client::{Dirs, WatchItem};
 use lectern_proto::v1;
+use lectern_session::guest;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::place::{Place, Task};
 use lectern_tui_kit::placeholders;
-use lectern_tui_kit::program::{Change, Dockable, Program, Reply};
+use lectern_tui_kit::program::{Dockable, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
 use lectern_tui_kit::shared::discussion::Role;
@@ -19,7 +19,7 @@ use crate::screens::assignment::AssignmentScreen;
 use crate::screens::chat::Chat;
 use crate::screens::grade::GradeScreen;
 use crate::screens::home::Home;
-use crate::{actions, drafts, places, stale_home, words};
+use crate::{actions, drafts, labels, places, stale_home};
 
 /// The full-screen student program.
 #[derive(Debug)]
@@ -71,7 +71,10 @@ impl Program for Student {
                         }
                     }
                     Ok(SubmitResult::LateWorkRequest) => {
-                        cx.toast(Tone::Plain, format!("{assignment_ref} is NOT submitted: {}", words::KEPT_AS_REQUEST));
+                        cx.toast(
+                            Tone::Plain,
+                            format!("{assignment_ref} is NOT submitted: {}", labels::KEPT_AS_REQUEST),
+                        );
                     }
                     Err(failure) => {
                         cx.toast(
@@ -85,7 +88,7 @@ impl Program for Student {
                 if let Some(assignment_ref) =
                     queued.iter().find(|assignment_ref| !cx.model.queued.contains(assignment_ref))
                 {
-                    cx.toast(Tone::Bad, format!("{assignment_ref} {}", words::QUEUED));
+                    cx.toast(Tone::Bad, format!("{assignment_ref} {}", labels::QUEUED));
                 }
                 cx.model.queued = queued;
             }
@@ -106,8 +109,8 @@ impl Program for Student {
                 let state = if guest::is_on() { "NOT saved" } else { "saved on this machine, but not on the server" };
                 cx.toast(Tone::Bad, format!("The draft is {state}: {why}"));
             }
-            Message::FolderStarted(Ok(folder)) => cx.toast(Tone::Good, words::folder_created(&folder)),
-            Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, words::folder_not_created(&failure)),
+            Message::FolderStarted(Ok(folder)) => cx.toast(Tone::Good, labels::folder_created(&folder)),
+            Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, labels::folder_not_created(&failure)),
             Message::Chosen(Err(failure)) => {
                 cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::failure_message(&failure)));
             }
@@ -146,7 +149,7 @@ impl Program for Student {
         }
     }
 
-    fn changed(change: &Change, cx: &mut Cx<'_, Self>) {
+    fn changed(change: &WatchItem, cx: &mut Cx<'_, Self>) {
         stale_home::changed(change, cx.model);
     }
 
@@ -186,6 +189,14 @@ impl Program for Student {
 
 impl SharedScreens for Student {
     const ROLE: Role = Role::Student;
+
+    fn session(env: &Env) -> &lectern_session::Session {
+        env.session()
+    }
+
+    fn course_id<'a>(_model: &'a Model, _slug: &str) -> Option<&'a str> {
+        None
+    }
 
     fn effect(effect: shared::Effect) -> Effect {
         Effect::Shared(effect)

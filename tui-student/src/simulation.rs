@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use lectern_cli::Session;
 use lectern_proto::v1;
+use lectern_session::Session;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::headless::Headless;
@@ -119,6 +119,7 @@ impl Simulation {
                 Work::Program(Effect::ScanFiles(_)) | Work::Kit(_) => Some(Pending::LocalRead),
                 Work::Program(Effect::SaveDraft { text, .. }) => Some(Pending::Save { text: text.clone() }),
                 Work::Program(Effect::Submit(_)) => Some(Pending::Submit),
+                Work::Operation(operation) => (!operation.is_change()).then_some(Pending::Read),
                 Work::Program(_) => None,
             };
             self.pending.extend(work.map(|work| (issued.request, (work, Instant::now()))));

@@ -1,7 +1,8 @@
 //! Reloads the home's data for other screens that need it. The home itself doesn't reload while it is hidden.
 
+use lectern_client::WatchItem;
 use lectern_proto::v1::{self, NotificationKind};
-use lectern_tui_kit::program::{Change, concerns};
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::{self, notifications};
@@ -19,7 +20,7 @@ pub struct StaleHome {
     to_mark: Vec<(AssignmentRef, Vec<NotificationKind>)>,
 }
 
-pub fn changed(change: &Change, model: &mut Model) {
+pub fn changed(change: &WatchItem, model: &mut Model) {
     use v1::EventKind::{Assignment, ExtensionRequest, Grade, Grading};
     model.stale_home.is_stale |= concerns(change, None, &[Assignment, ExtensionRequest, Grade, Grading]);
 }

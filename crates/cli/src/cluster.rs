@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_client::Client;
 use lectern_proto::v1::{self, ClusterTime, GetStatusResponse, MemberStanding, Membership, NodeRole, NodeStatus};
+use lectern_session::Result;
 use serde_json::{Value, json};
-
-use crate::Result;
 
 /// How long after its start a node may still be unconnected to its peers.
 const CONNECTING_SECONDS: u64 = 3;

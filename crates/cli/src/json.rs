@@ -1,13 +1,11 @@
 //! Converts API messages to the JSON that `--json` prints. Times are RFC 3339 in UTC, scores are decimal strings,
 //! digests are lower-case hexadecimal, and enum values are lower-case names.
 
+use lectern_grading::Percent;
 use lectern_items::scoring_name;
 use lectern_proto::v1;
+use lectern_text::format::{hex, points, regrade_state, rfc3339};
 use serde_json::{Value, json};
-
-use lectern_grading::Percent;
-
-use crate::format::{hex, points, regrade_state, rfc3339};
 
 /// Converts Unix milliseconds to an RFC 3339 string, or `None` to `null`.
 pub fn time(ms: Option<i64>) -> Value {
@@ -197,8 +195,8 @@ pub fn assignment(assignment: &v1::Assignment) -> Value {
         "anonymous_grading": settings.anonymous_grading, "names_hidden": assignment.names_hidden,
         "tutor_ceiling": tutor_ceiling(&settings),
         "prerequisite": string_or_null(&settings.prerequisite),
-        "admission": assignment.admission.as_ref().map(crate::course_grade::admission_json),
-        "late_rule": crate::late_rule::to_json(settings.late_rule.as_ref()), "retake": retake(settings.retake.as_ref()),
+        "admission": assignment.admission.as_ref().map(crate::grading::course_grade::admission_json),
+        "late_rule": crate::deadlines::late_rule::to_json(settings.late_rule.as_ref()), "retake": retake(settings.retake.as_ref()),
         "content_hidden": assignment.content_hidden, "has_rubric": assignment.has_rubric, "has_checker": assignment.has_checker,
         "rubric": assignment.rubric.as_ref().map(rubric), "mine": assignment.mine.as_ref().map(my_state),
         "team_set": assignment.team_set, "team": assignment.team.as_ref().map(team), "topics": settings.topics,
@@ -218,7 +216,7 @@ fn my_state(mine: &v1::MySubmissionState) -> Value {
         "uploading": mine.uploading, "excused": mine.excused, "allowed_attempts": mine.allowed_attempts,
         "late_policy": mine.late_policy.map(late_policy), "late_days_left": mine.late_days_left,
         "under_way": mine.under_way, "late_work_waits": mine.late_work_waits,
-        "tests": crate::check::summary_json(mine.tests),
+        "tests": crate::checks::check::summary_json(mine.tests),
     })
 }
 
@@ -374,7 +372,7 @@ pub fn group(group: &v1::AssignmentGroup) -> Value {
         "id": group.group_id, "slug": group.slug, "name": settings.name, "weight": percent(Some(settings.weight.into())),
         "drop_lowest": settings.drop_lowest, "drop_highest": settings.drop_highest, "never_drop": settings.never_drop,
         "bonus": settings.bonus, "revision": group.revision,
-        "late_rule": crate::late_rule::to_json(settings.late_rule.as_ref()),
+        "late_rule": crate::deadlines::late_rule::to_json(settings.late_rule.as_ref()),
     })
 }
 
@@ -388,7 +386,7 @@ pub fn policy(policy: &v1::GradingPolicy) -> Value {
         "columns": columns.collect::<Vec<_>>(), "results": results.collect::<Vec<_>>(), "show_points": policy.show_points,
         "levels": levels.collect::<Vec<_>>(), "late": policy.late.map(late_policy),
         "missing": percent(policy.missing_percent.map(i64::from)), "late_days": policy.late_days,
-        "late_rule": crate::late_rule::to_json(policy.late_rule.as_ref()),
+        "late_rule": crate::deadlines::late_rule::to_json(policy.late_rule.as_ref()),
         "allowances": policy.allowances.iter().map(|it| json!({"name": it.name, "units": it.units})).collect::<Vec<_>>(),
     })
 }
@@ -535,7 +533,7 @@ pub fn due(item: &v1::DueItem) -> Value {
         "due_at": time(item.due_at_ms), "lock_at": time(item.lock_at_ms), "submitted": item.submitted,
         "missing": item.missing, "has_draft": item.has_draft, "uploading": item.uploading, "score": score(item.score),
         "under_way": item.under_way, "late_work_waits": item.late_work_waits,
-        "tests": crate::check::summary_json(item.tests),
+        "tests": crate::checks::check::summary_json(item.tests),
     })
 }
 

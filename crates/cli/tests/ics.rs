@@ -1,10 +1,9 @@
 //! Tests exported calendar files by reading them with an independent parser.
 
 use icalendar::{Calendar, CalendarComponent, Component as _};
-
-use lectern_cli::ics::{calendar, is_unchanged_export};
-use lectern_cli::text;
+use lectern_cli::courses::ics::{calendar, is_unchanged_export};
 use lectern_proto::v1::{CalendarDate, DateKind};
+use lectern_text as text;
 
 /// The maximum length of a line in octets, excluding the line ending.
 const MAX_LINE_OCTETS: usize = 75;

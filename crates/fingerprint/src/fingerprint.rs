@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use lectern_proto::v1;
 
 use crate::numbers::numbers;
-use crate::words::{join_words, runs, word_count, words};
+use crate::tokenizer::{join_words, runs, word_count, words};
 
 /// A reply leaks an answer if it repeats this many consecutive words of the answer. Shorter runs of words also occur in
 /// ordinary text.

@@ -10,8 +10,8 @@
 
 mod fingerprint;
 mod numbers;
-mod words;
+mod tokenizer;
 
 pub use fingerprint::{Fingerprint, MAX_PHRASE_WORDS, RUN_WORDS};
 pub use numbers::{Number, format_number, numbers};
-pub use words::{Quotes, Word, has_no_spaces, join_words, phrases, runs, word_count, words};
+pub use tokenizer::{Quotes, Word, has_no_spaces, join_words, phrases, runs, word_count, words};

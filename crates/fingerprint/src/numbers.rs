@@ -1,7 +1,7 @@
 //! Finds and normalises the numbers in a text. `1,200`, `1200.0` and `$1200` have the same value, as do `seven` and
 //! `7`.
 
-use crate::words::has_no_spaces;
+use crate::tokenizer::has_no_spaces;
 
 /// A number found in a text, with its position.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use lectern_cli::args::AssignmentRef;
+use lectern_session::args::AssignmentRef;
 
 /// An assignment address such as `cs101/hw1`. Also accepts `cs101/hw1.git`, `/cs101/hw1` and `lectern://cs101/hw1`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

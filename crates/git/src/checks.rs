@@ -2,8 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_cli::{Session, output, text};
 use lectern_proto::v1::{self, CheckState, TestResult};
+use lectern_session::{Session, output};
+use lectern_text as text;
 
 /// How long to wait for test results.
 const RESULTS_TIMEOUT: Duration = Duration::from_secs(15);

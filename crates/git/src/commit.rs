@@ -11,9 +11,11 @@ use std::ops::Bound;
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
-use lectern_cli::{Error, Result, folder, output, text};
+use lectern_cli::coursework::folder;
 use lectern_client::{LocalFile, make_executable};
 use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
+use lectern_session::{Error, Result, output};
+use lectern_text as text;
 
 /// The size limit for symlink targets and Git LFS pointers, which are read into memory.
 const MAX_SMALL_BLOB_BYTES: u64 = 4096;

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session};
 
 use crate::history::History;
 use crate::rebuild::Rebuild;

@@ -5,8 +5,8 @@
 
 use std::io::{self, Read as _};
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, output};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output};
 
 use crate::local::Local;
 use crate::service::{self, Caller, Service};

@@ -1,9 +1,11 @@
 //! Reads a student's attempts and the versions of the starter files from the cluster.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::assignment::accepts;
-use lectern_cli::{Error, Result, Session, assignment, pages, text, transfer};
+use lectern_cli::coursework::assignment::accepts;
+use lectern_cli::coursework::{assignment, transfer};
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, pages};
+use lectern_text as text;
 
 /// A submission made by `git push` has a comment that consists of this prefix and the commit id.
 pub const COMMENT_PREFIX: &str = "git commit ";

@@ -37,8 +37,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::Parser;
-use lectern_cli::args::GlobalArgs;
-use lectern_cli::{Error, Result, Session};
+use lectern_session::args::GlobalArgs;
+use lectern_session::{Error, Result, Session};
 
 use address::Address;
 pub use export::save_history;
@@ -81,7 +81,7 @@ fn start() -> ExitCode {
     let mode = if Path::new(&argv0).file_stem().is_some_and(|name| name == repository::HOOK) {
         Mode::PreReceiveHook
     } else {
-        match lectern_cli::parse() {
+        match lectern_session::parse() {
             Ok(Cli { serve: Some(request), .. }) => Mode::Serve(request),
             Ok(Cli { remote, address, .. }) => {
                 Mode::RemoteHelper(remote.unwrap_or_default(), address.unwrap_or_default())
@@ -89,7 +89,7 @@ fn start() -> ExitCode {
             Err(code) => return code,
         }
     };
-    lectern_cli::run(mode, |_| GlobalArgs::default(), run)
+    lectern_session::run(mode, |_| GlobalArgs::default(), run)
 }
 
 async fn run(mode: Mode, session: Session) -> Result<()> {

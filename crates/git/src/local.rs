@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::repository::{Repository, inherited_git, run};
 

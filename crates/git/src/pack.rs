@@ -5,7 +5,7 @@ use std::io::{self, Read as _, Write as _};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use lectern_cli::text;
+use lectern_text as text;
 
 /// Writes a git pack with `commit` and its ancestors to `path`, omitting the objects reachable from the commit `base`.
 /// `git` must be a git command for the repository, without arguments. On failure, returns the reason why the history

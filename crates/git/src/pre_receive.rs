@@ -3,8 +3,9 @@
 use std::fs;
 use std::io::{self, Read as _};
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, output, text, waiting};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output, waiting};
+use lectern_text as text;
 use serde::{Deserialize, Serialize};
 
 use crate::history::History;

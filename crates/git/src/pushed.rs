@@ -1,6 +1,6 @@
 //! Validates the ref updates of a push and selects the commit to submit.
 
-use lectern_cli::{Error, Result, output};
+use lectern_session::{Error, Result, output};
 
 /// The branches that can be submitted. These are git's default branch names.
 const BRANCHES: [&str; 2] = ["main", "master"];

@@ -5,14 +5,15 @@
 //! commits are built would rewrite the history under existing clones.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
-use std::io;
+use std::{fs, io};
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::assignment::accepts_file;
-use lectern_cli::{Error, Result, Session, output, text, zip_file};
+use lectern_cli::coursework::assignment::accepts_file;
 use lectern_client::{STARTER_FILE, SmallFiles};
+use lectern_files::zip_file;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output};
+use lectern_text as text;
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinSet;
 

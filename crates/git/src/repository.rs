@@ -6,8 +6,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result};
+use lectern_files::scratch::Scratch;
+use lectern_session::{Error, Result};
 
 /// The name of the git hook that submits a pushed commit. Git runs the hook before accepting a push.
 pub const HOOK: &str = "pre-receive";

@@ -2,9 +2,9 @@
 
 use std::str::FromStr;
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, output};
 use lectern_platform::process::{Signal, Signals};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output};
 
 use crate::address::Address;
 use crate::history::History;

@@ -7,10 +7,11 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_cli::args::{AssignmentRef, ForceArg};
-use lectern_cli::transfer::Download;
-use lectern_cli::{Error, Result, Session, starter};
+use lectern_cli::coursework::starter;
+use lectern_cli::coursework::transfer::Download;
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::{Error, Result, Session};
 
 use crate::repository::{EMAIL, Repository, inherited_git, open, run};
 

@@ -3,12 +3,15 @@
 use std::path::Path;
 use std::time::Duration;
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::assignment::{accepted, accepts, accepts_file};
-use lectern_cli::{Error, Result, Session, guest, lateness, output, receipt, starter, submission, text};
+use lectern_cli::coursework::assignment::{accepted, accepts, accepts_file};
+use lectern_cli::coursework::{receipt, starter, submission};
+use lectern_cli::deadlines::lateness;
 use lectern_client::{LocalFile, NewPush, NewSubmission, STARTER_FILE, Stage, submit_work_once};
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, guest, output};
+use lectern_text as text;
 
 use crate::history::COMMENT_PREFIX;
 use crate::pre_receive::Connection;

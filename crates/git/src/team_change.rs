@@ -1,8 +1,10 @@
 //! Keeps the work of a student's former team out of their new team's submission.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Result, Session, assignment, pages, text};
+use lectern_cli::coursework::assignment;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session, pages};
+use lectern_text as text;
 use serde::{Deserialize, Serialize};
 
 use crate::history::pushed_commit;

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use unicode_normalization::char::is_combining_mark;
 
 use crate::material::{Material, Page, Section};
-use crate::words::{MAX_WORD_CHARS, is_single_char_word};
+use crate::tokenizer::{MAX_WORD_CHARS, is_single_char_word};
 
 /// The target length of a chunk, in words.
 pub const TARGET_WORDS: usize = 150;

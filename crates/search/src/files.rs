@@ -1,10 +1,9 @@
 //! Storage for a tantivy index. Opens or recreates the index, commits changes atomically, and allows searches during
 //! writes.
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
+use std::{fs, io};
 
 use tantivy::directory::MmapDirectory;
 use tantivy::index::SegmentMeta;
@@ -14,7 +13,7 @@ use tantivy::{IndexReader, IndexWriter, ReloadPolicy, Searcher, TantivyError};
 
 use crate::error::SearchError;
 use crate::merging::SegmentMergePolicy;
-use crate::words;
+use crate::tokenizer;
 
 /// The index writer's memory budget, in bytes. Readers need no budget, because they memory-map the files, and mapped
 /// files only occupy memory that is otherwise free.
@@ -62,8 +61,8 @@ impl IndexStorage {
     }
 
     fn new(index: tantivy::Index, directory: Option<PathBuf>) -> Result<Self, SearchError> {
-        index.tokenizers().register(words::ANALYSER, words::analyser());
-        index.tokenizers().register(words::PLAIN_ANALYSER, words::plain_analyser());
+        index.tokenizers().register(tokenizer::ANALYSER, tokenizer::analyser());
+        index.tokenizers().register(tokenizer::PLAIN_ANALYSER, tokenizer::plain_analyser());
         let writer = open_writer(&index)?;
         // The writer's lock now keeps other processes from writing. Verify the checksums before reading any file,
         // because tantivy panics on damaged files.

@@ -24,8 +24,6 @@ mod chunk;
 mod error;
 mod files;
 mod index;
-#[cfg(test)]
-mod index_tests;
 mod material;
 mod merging;
 mod passage;
@@ -37,7 +35,9 @@ mod similarity;
 mod spelling;
 mod subject;
 mod synonyms;
-mod words;
+#[cfg(test)]
+mod tests;
+mod tokenizer;
 
 pub use candidates::{Candidates, MAX_RESULTS, pieces};
 pub use chunk::{Chunk, OVERLAP_WORDS, Part, TARGET_WORDS, chunks};
@@ -50,4 +50,4 @@ pub use query::{Asker, MAX_CANDIDATES};
 pub use sentences::sentences;
 pub use similarity::question_similarity;
 pub use subject::Subject;
-pub use words::{content_words, stemmed, without_accents};
+pub use tokenizer::{content_words, stemmed, without_accents};

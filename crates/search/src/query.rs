@@ -20,7 +20,8 @@ use crate::schema::Fields;
 use crate::spelling::SpellingCorrector;
 use crate::subject::{Subject, SubjectWord};
 use crate::synonyms::synonyms;
-use crate::words::{self, WordKind};
+use crate::tokenizer;
+use crate::tokenizer::WordKind;
 
 /// The maximum number of passages that are fetched for ranking.
 pub const MAX_CANDIDATES: usize = 20;
@@ -113,7 +114,7 @@ impl Search<'_> {
         }
         let read = |(score, address)| self.passage(&self.searcher.doc(address)?, score);
         let passages = found.into_iter().map(read).collect::<Result<_, SearchError>>()?;
-        let mut words = words::words(question);
+        let mut words = tokenizer::words(question);
         let is_long = words.len() > MAX_WORDS_FOR_COVERAGE_CHECK;
         words.truncate(MAX_QUERY_WORDS);
         let subject = Subject { words: self.subject_words(words)? };
@@ -135,7 +136,7 @@ impl Search<'_> {
     /// Returns the distinct subject words of a question. Numbers and operators are only included if no subject word
     /// contains a letter.
     fn subject_words(&self, mut words: Vec<(String, usize, usize)>) -> Result<Vec<SubjectWord>, SearchError> {
-        words.retain(|(word, ..)| words::classify(word) == WordKind::Subject);
+        words.retain(|(word, ..)| tokenizer::classify(word) == WordKind::Subject);
         let has_letters = |(word, ..): &(String, usize, usize)| word.contains(char::is_alphabetic);
         if words.iter().any(has_letters) {
             words.retain(has_letters);
@@ -144,7 +145,7 @@ impl Search<'_> {
         for (word, ..) in words {
             let stems: Vec<String> = std::iter::once(word.as_str())
                 .chain(synonyms(&word).iter().copied())
-                .flat_map(words::stemmed)
+                .flat_map(tokenizer::stemmed)
                 .collect();
             if subject.iter().any(|known| known.stems == stems) {
                 continue;
@@ -193,15 +194,15 @@ impl Search<'_> {
     }
 
     fn build_clauses(&self, question: &str) -> QuestionClauses {
-        let mut words = words::words(question);
+        let mut words = tokenizer::words(question);
         if words.len() > MAX_QUERY_WORDS {
             words.drain(MAX_QUERY_WORDS / 2..words.len() - MAX_QUERY_WORDS / 2);
         }
-        let kinds: Vec<WordKind> = words.iter().map(|(word, ..)| words::classify(word)).collect();
+        let kinds: Vec<WordKind> = words.iter().map(|(word, ..)| tokenizer::classify(word)).collect();
         let weights: Vec<f32> = kinds.iter().copied().map(boost).collect();
         // Stem the original text rather than the normalized word, as the index does. For example, `½` is one word, but
         // its normalized form would be split into two words.
-        let stem = |(_, start, end): &(String, usize, usize)| words::stem(&question[*start..*end]);
+        let stem = |(_, start, end): &(String, usize, usize)| tokenizer::stem(&question[*start..*end]);
         let stems: Vec<String> = words.iter().map(stem).collect();
         let has_subject = kinds.contains(&WordKind::Subject);
         let mut result = QuestionClauses::default();
@@ -218,7 +219,7 @@ impl Search<'_> {
                 }
                 let term = Term::from_field_text(field, stem);
                 push(clauses, TermQuery::new(term, IndexRecordOption::WithFreqs), boost * weight);
-                for other in synonyms(&words[at].0).iter().flat_map(|word| words::stemmed(word)) {
+                for other in synonyms(&words[at].0).iter().flat_map(|word| tokenizer::stemmed(word)) {
                     let term = Term::from_field_text(field, &other);
                     let boost = boost * weight * BOOSTS.alike;
                     push(clauses, TermQuery::new(term, IndexRecordOption::WithFreqs), boost);

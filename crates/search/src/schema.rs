@@ -8,7 +8,7 @@ use tantivy::schema::{
 use crate::chunk::Chunk;
 use crate::material::Material;
 use crate::passage;
-use crate::words::ANALYSER;
+use crate::tokenizer::ANALYSER;
 
 /// The version of the schema, analyser and chunking. An index with a different version is rebuilt.
 pub(crate) const VERSION: &str = "6";

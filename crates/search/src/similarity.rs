@@ -2,7 +2,8 @@
 //! words.
 
 use crate::synonyms::synonyms;
-use crate::words::{self, WordKind};
+use crate::tokenizer;
+use crate::tokenizer::WordKind;
 
 /// Interrogatives such as `when` and `who`, grouped by meaning. If two questions use interrogatives from different
 /// groups, they ask different things even if their subject is the same.
@@ -41,14 +42,14 @@ pub fn question_similarity(one: &str, other: &str) -> Option<f32> {
 
 impl Gist {
     fn of(question: &str) -> Gist {
-        let words: Vec<String> = words::words(question).into_iter().map(|(word, ..)| word).collect();
+        let words: Vec<String> = tokenizer::words(question).into_iter().map(|(word, ..)| word).collect();
         let question_type =
             words.iter().find_map(|word| QUESTION_WORDS.iter().position(|group| group.contains(&word.as_str())));
         let mut gist = Gist { question_type, ..Gist::default() };
         for (at, word) in words.iter().enumerate() {
             let is_keyword = KEYWORDS.contains(&word.as_str())
                 && words.get(at + 1).is_some_and(|next| CONSTRUCTS.contains(&next.as_str()));
-            if is_keyword || words::classify(word) == WordKind::Subject {
+            if is_keyword || tokenizer::classify(word) == WordKind::Subject {
                 // Split off trailing digits, so that `hw2` matches `hw 2`.
                 let (name, number) = word.split_at(word.trim_end_matches(|c: char| c.is_ascii_digit()).len());
                 gist.add(name);
@@ -64,9 +65,9 @@ impl Gist {
         if word.is_empty() {
             return;
         }
-        let mut stems: Vec<String> = synonyms(word).iter().map(|word| words::stem(word)).collect();
+        let mut stems: Vec<String> = synonyms(word).iter().map(|word| tokenizer::stem(word)).collect();
         if word.contains(char::is_alphabetic) {
-            stems.insert(0, words::stem(word));
+            stems.insert(0, tokenizer::stem(word));
         } else {
             self.exact.push(word.into());
             stems.insert(0, word.into());

@@ -10,7 +10,8 @@ use tantivy::{Searcher, Term};
 
 use crate::error::SearchError;
 use crate::synonyms::synonyms;
-use crate::words::{self, WordKind};
+use crate::tokenizer;
+use crate::tokenizer::WordKind;
 
 /// Only words of at least this length are corrected. A shorter word has too many possible corrections that differ from
 /// it by one letter.
@@ -33,9 +34,9 @@ impl SpellingCorrector<'_> {
     /// Returns the question with each unknown word corrected, if a single typo explains the word.
     pub fn corrected(&self, question: &str) -> Result<String, SearchError> {
         let (mut corrected, mut copied, mut unknown) = (String::new(), 0, 0);
-        for (word, start, end) in words::words(question) {
+        for (word, start, end) in tokenizer::words(question) {
             let is_plain = word.len() >= MIN_WORD_LEN && word.bytes().all(|byte| byte.is_ascii_lowercase());
-            let is_subject = words::classify(&word) == WordKind::Subject && synonyms(&word).is_empty();
+            let is_subject = tokenizer::classify(&word) == WordKind::Subject && synonyms(&word).is_empty();
             // Identifiers such as `KeyError` are already searched by their parts.
             let is_identifier = question[start..end].chars().skip(1).any(char::is_uppercase);
             if !is_plain || !is_subject || is_identifier || start < copied {
@@ -66,7 +67,7 @@ impl SpellingCorrector<'_> {
         let near = typo_candidates(word)
             .into_iter()
             .filter(|candidate| prefixes.iter().any(|start| candidate.starts_with(start)));
-        let counted = near.filter_map(|candidate| Some((*known.get(&words::stem(&candidate))?, candidate)));
+        let counted = near.filter_map(|candidate| Some((*known.get(&tokenizer::stem(&candidate))?, candidate)));
         if let Some((_, correction)) = counted.max() {
             return Ok(Some(correction));
         }
@@ -99,7 +100,7 @@ impl SpellingCorrector<'_> {
     }
 
     fn term(&self, word: &str) -> Term {
-        Term::from_field_text(self.field, &words::stem(word))
+        Term::from_field_text(self.field, &tokenizer::stem(word))
     }
 }
 

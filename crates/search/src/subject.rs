@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use crate::passage::Passage;
-use crate::words;
+use crate::tokenizer;
 
 /// The words that say what a question is about.
 #[derive(Debug, Clone, Default)]
@@ -23,13 +23,13 @@ impl Subject {
     /// Returns the subject words of a text, all with the same weight.
     pub fn of(text: &str) -> Subject {
         let word = |stem| SubjectWord { stems: vec![stem], rarity: 1.0 };
-        Subject { words: words::content_words(text).into_iter().map(word).collect() }
+        Subject { words: tokenizer::content_words(text).into_iter().map(word).collect() }
     }
 
     /// Returns the fraction of the subject words that `text` contains, weighted by rarity. Returns 0 if there are no
     /// subject words.
     pub fn coverage(&self, text: &str) -> f32 {
-        let stems: HashSet<String> = words::stemmed(text).into_iter().collect();
+        let stems: HashSet<String> = tokenizer::stemmed(text).into_iter().collect();
         let total: f32 = self.words.iter().map(|word| word.rarity).sum();
         let is_found = |word: &&SubjectWord| word.stems.iter().any(|stem| stems.contains(stem));
         let found: f32 = self.words.iter().filter(is_found).map(|word| word.rarity).sum();

@@ -4,9 +4,9 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
-use lectern_cli::{Error, Result, output};
 use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
+use lectern_session::{Error, Result, output};
 
 use crate::{connection, install, keys, request, sandbox, sshd};
 
@@ -61,7 +61,7 @@ pub fn main() -> ExitCode {
         [name] if name.as_encoded_bytes().starts_with(b"-") => return finish(Err(request::no_shell_error()), false),
         _ => {}
     }
-    let Cli { json, command } = match lectern_cli::parse() {
+    let Cli { json, command } = match lectern_session::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };

@@ -9,9 +9,10 @@ use std::path::Path;
 use std::process::{ExitCode, ExitStatus};
 use std::time::Duration;
 
-use lectern_cli::{Error, Result, guest, output, text};
 use lectern_client::{Client, Secret, new_key, now_ms, v1};
 use lectern_rpc::gate::MAX_CONNECTION_MS;
+use lectern_session::{Error, Result, guest, output};
+use lectern_text as text;
 use rustix::process::Signal;
 use tokio::process::{Child, Command};
 use tokio::signal::unix::{SignalKind, signal};

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use lectern_cli::{Error, Result, input, output};
 use lectern_client::{Client, ClientOptions, ClusterAddress, Secret, v1};
 use lectern_rpc::gate::PassKey;
+use lectern_session::{Error, Result, input, output};
 use serde_json::json;
 
 use crate::request::{GIT_HELPER, STUDENT};

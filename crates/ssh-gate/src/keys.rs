@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use lectern_cli::{Error, Result, output};
 use lectern_client::{Client, v1};
+use lectern_session::{Error, Result, output};
 use lectern_ssh_key::PublicKey;
 
 use crate::settings::{self, Settings};

@@ -1,6 +1,6 @@
 //! Parses the command of an SSH connection. The command is never passed to a shell.
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::users::User;
 

@@ -9,7 +9,7 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::Command;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::request::{GIT_HELPER, Request, STUDENT};

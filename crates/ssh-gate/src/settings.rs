@@ -10,9 +10,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lectern_cli::{Error, Result};
 use lectern_client::{Client, ClientOptions, Secret};
 use lectern_rpc::gate::PassKey;
+use lectern_session::{Error, Result};
 use serde::{Deserialize, Serialize};
 
 use crate::system;

@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::os::linux::net::SocketAddrExt as _;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 /// The slots held by one connection. Dropping this value frees them.
 pub struct Slots(#[expect(dead_code, reason = "dropping the sockets frees the slots")] [UnixDatagram; 2]);

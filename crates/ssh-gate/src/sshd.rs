@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use rustix::process::{Pid, Signal};
 
 use crate::system;
@@ -149,7 +149,7 @@ impl Sshd {
     /// Writes `text` to a temporary file and asks sshd to parse it. The real configuration is not changed, so sshd
     /// can't load invalid text if it restarts during the check.
     fn check_syntax(&self, text: &str) -> Result<()> {
-        let scratch = lectern_cli::scratch::Scratch::new()?;
+        let scratch = lectern_files::scratch::Scratch::new()?;
         let (ours, both) = (scratch.path().join("ours"), scratch.path().join("both"));
         system::write(&ours, text, None)?;
         system::write(&both, &format!("Include {}\nInclude {MAIN_CONFIG}\n", ours.display()), None)?;

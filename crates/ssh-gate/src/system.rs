@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use lectern_atomic_file::Replacement;
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 /// The directories to search for programs. `PATH` is ignored, because sshd must not run programs from an
 /// administrator's home directory.

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::system;
 

@@ -240,7 +240,7 @@ mod tests {
     #[cfg(unix)]
     #[tokio::test]
     async fn executable_files_are_never_opened_directly() {
-        let scratch = lectern_cli::scratch::Scratch::new().unwrap();
+        let scratch = lectern_files::scratch::Scratch::new().unwrap();
         for (name, content, is_opened, is_kept) in
             [("a.pdf", "%PDF", true, false), ("a.desktop", "Exec=sh", true, true), ("a.jar", "PK\0", false, true)]
         {

@@ -1,7 +1,7 @@
 //! Disables the actions that need access to the user's own machine when the user is a guest. A guest runs the program
-//! over ssh ([`lectern_cli::guest`]).
+//! over ssh ([`lectern_session::guest`]).
 
-use lectern_cli::guest;
+use lectern_session::guest;
 
 use crate::action::{Action, SUSPEND};
 use crate::program::Program;

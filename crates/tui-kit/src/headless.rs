@@ -32,7 +32,7 @@ pub struct Headless<P: Program> {
 }
 
 impl<P: Program> Headless<P> {
-    /// Opens the program. Pass the returned work to [`Headless::start`]. Must be called within a Tokio runtime.
+    /// Opens the program. Pass the returned work to [`Headless::start`]. Must be called within a Tokio `LocalSet`.
     pub fn new<S: Screen<P> + 'static>(client: Client, initial: InitialState<P, S>) -> (Self, Vec<Issued<P>>) {
         let (feed, incoming) = Feed::new();
         let (panel_open, is_panel_open) = watch::channel(false);

@@ -3,9 +3,9 @@
 use std::fs;
 use std::process::ExitCode;
 
-use lectern_cli::args::GlobalArgs;
-use lectern_cli::{Error, Session, output};
 use lectern_client::{Client, Dirs};
+use lectern_session::args::GlobalArgs;
+use lectern_session::{Error, Session, output};
 use tracing_subscriber::EnvFilter;
 
 use crate::app::App;
@@ -44,7 +44,7 @@ where
         Ok(runtime) => runtime,
         Err(error) => return output::fail(&Error::usage(format!("the program cannot start: {error}")), false),
     };
-    let ended = runtime.block_on(start(global, args, open));
+    let ended = tokio::task::LocalSet::new().block_on(&runtime, start(global, args, open));
     // Don't let tasks that are waiting on the network delay the exit.
     runtime.shutdown_background();
     match ended {

@@ -1,11 +1,12 @@
 //! A generic screen that shows one list. It loads the list on opening, reloads it after relevant changes on the server,
 //! and draws the loading and error states. Implement [`Listing`] to define a specific list.
 
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 
 use crate::action::{Action, OPEN, REFRESH, Scope};
-use crate::program::{Change, Program, concerns};
+use crate::program::{Program, concerns};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen, Unsaved};
@@ -202,7 +203,7 @@ impl<P: Program, L: Listing<P>> Screen<P> for ListingScreen<P, L> {
         self.listing.confirmed(request, cx);
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, P>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
         if concerns(change, self.listing.course_id(cx.model), L::EVENTS) {
             self.load(cx);
         }

@@ -1,18 +1,21 @@
 //! The `Program` trait that each full-screen program implements, and the queue that carries results from background
 //! tasks to the event loop.
 
+use std::any::Any;
 use std::fmt::Debug;
 use std::future::Future;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use lectern_client::{Dirs, Link, StatusSample, WatchItem};
+use lectern_client::{Dirs, Link, Progress, StatusSample, WatchItem};
 use lectern_proto::v1;
+use lectern_session::{Observer, Session};
 use tokio::sync::mpsc;
 
 use crate::action::{Action, Scope};
 use crate::files::Listing;
+use crate::operation::Answer;
 use crate::place::{Place, Task};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Screen, ScreenId, Unsaved};
@@ -21,8 +24,8 @@ use crate::screen::{Cx, Screen, ScreenId, Unsaved};
 pub trait Program: Debug + Sized + 'static {
     /// The state that all screens share, such as the signed-in user and cached data.
     type Model: 'static;
-    /// A description of background work. The runtime performs each effect. Tests can inspect an effect without
-    /// performing it.
+    /// Background work that is more than an [operation](crate::operation): a stream, a timer, or a step of a state
+    /// machine that guards unsent work. Tests can inspect an effect without performing it.
     type Effect: Debug + Send + 'static;
     /// The result of an effect.
     type Message: Debug + Send + 'static;
@@ -70,7 +73,7 @@ pub trait Program: Debug + Sized + 'static {
     }
 
     /// Called when something changes on the server, before the screens are notified.
-    fn changed(_change: &Change, _cx: &mut Cx<'_, Self>) {}
+    fn changed(_change: &WatchItem, _cx: &mut Cx<'_, Self>) {}
 
     /// Returns the places that the user can jump to by name, based on the data in the model.
     fn places(_model: &Self::Model) -> Vec<Place> {
@@ -112,16 +115,13 @@ pub struct Dockable<P: Program> {
     pub create: fn() -> Box<dyn Screen<P>>,
 }
 
-/// A notification that something changed on the server. Screens respond by reloading the affected data.
-pub type Change = WatchItem;
-
 /// Returns true if `change` is an event in the course `course_id` and the event's kind is in `kinds`. Any course
 /// matches if `course_id` is `None` or the event has no course.
-pub fn concerns(change: &Change, course_id: Option<&str>, kinds: &[v1::EventKind]) -> bool {
+pub fn concerns(change: &WatchItem, course_id: Option<&str>, kinds: &[v1::EventKind]) -> bool {
     match change {
         // Events were missed, so anything may have changed.
-        Change::Resync { .. } => true,
-        Change::Event(event) => {
+        WatchItem::Resync { .. } => true,
+        WatchItem::Event(event) => {
             kinds.contains(&event.kind())
                 && course_id.is_none_or(|course| event.course_id.is_empty() || course == event.course_id)
         }
@@ -140,6 +140,10 @@ pub enum Incoming<P: Program> {
         /// The message.
         message: P::Message,
     },
+    /// The result of an operation.
+    Answer(RequestId, Answer),
+    /// The progress of an operation's transfer.
+    Progress(RequestId, Progress),
     /// The result of one of the kit's own effects.
     Kit {
         /// The screen that requested the effect.
@@ -150,7 +154,7 @@ pub enum Incoming<P: Program> {
         answer: KitAnswer,
     },
     /// Something changed on the server.
-    Changed(Change),
+    Changed(WatchItem),
     /// The state of the connection changed.
     Link(Link),
     /// The cluster's status was polled. `None` means that no node answered.
@@ -201,6 +205,12 @@ impl<P: Program> Reply<P> {
         Self { to, request, feed, screen_closed: Arc::default() }
     }
 
+    /// Returns the handle of the operation that runs in `session`, or `None` if a subcommand runs it.
+    pub fn of(session: &Session) -> Option<&Self> {
+        let observer: &dyn Any = &**session.screen()?;
+        observer.downcast_ref()
+    }
+
     /// Attaches the flag that is set when the requesting screen closes.
     pub(crate) fn with_closed_flag(self, screen_closed: Arc<AtomicBool>) -> Self {
         Self { screen_closed, ..self }
@@ -237,6 +247,12 @@ impl<P: Program> Reply<P> {
     /// changes.
     pub fn feed(&self) -> &Feed<P> {
         &self.feed
+    }
+}
+
+impl<P: Program> Observer for Reply<P> {
+    fn progress(&self, progress: Progress) {
+        self.feed.try_send(Incoming::Progress(self.request, progress));
     }
 }
 

@@ -33,6 +33,11 @@ impl Failure {
         self.reason == reason
     }
 
+    /// Returns true if the user must sign in again.
+    pub fn is_session_ended(&self) -> bool {
+        self.has_reason("NOT_SIGNED_IN")
+    }
+
     /// Joins the message and the advice into one sentence.
     pub fn sentence(&self) -> String {
         if self.advice.is_empty() { self.message.clone() } else { format!("{}; {}", self.message, self.advice) }

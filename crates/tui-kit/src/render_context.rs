@@ -150,7 +150,7 @@ impl RenderContext {
 
     /// Formats a time relative to now, such as `in 2 days 3 hours`.
     pub fn relative_time(&self, ms: i64) -> String {
-        lectern_cli::text::relative_time(ms, self.now_ms)
+        lectern_text::relative_time(ms, self.now_ms)
     }
 
     /// Returns a progress bar of `width` cells that shows `part` out of `whole`. Partial progress is never rounded to a

@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant, SystemTime};
 
 use crossterm::event::Event;
-use lectern_cli::zone;
 use lectern_platform::clock::steady;
 use lectern_platform::desktop;
 use lectern_platform::process::{self, Signal, Signals};
+use lectern_text::zone;
 use tokio::sync::{mpsc, watch};
 
 use crate::app::{App, Input};

@@ -3,10 +3,13 @@
 use std::path::PathBuf;
 
 use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_client::WatchItem;
 use ratatui::layout::Rect;
 
 use crate::action::{Action, OPEN, Scope};
-use crate::program::{Change, KitAnswer, Program};
+use crate::app::Operations;
+use crate::operation::{LiveData, Operation};
+use crate::program::{KitAnswer, Program};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::subject::Subject;
@@ -41,8 +44,19 @@ pub trait Screen<P: Program> {
         None
     }
 
-    /// Called when the screen is pushed onto the stack. The screen should request its data here.
-    fn opened(&mut self, cx: &mut Cx<'_, P>);
+    /// Returns the data that the screen shows. The event loop loads it, and keeps it up to date.
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        Vec::new()
+    }
+
+    /// Called when one of the screen's queries or tickets has got its result.
+    fn answered(&mut self, _cx: &mut Cx<'_, P>) {}
+
+    /// Called when a change that this screen started has been made.
+    fn saved(&mut self) {}
+
+    /// Called when the screen is pushed onto the stack.
+    fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
 
     /// Called when the screen above this one closes.
     fn resumed(&mut self, _cx: &mut Cx<'_, P>) {}
@@ -106,7 +120,7 @@ pub trait Screen<P: Program> {
     }
 
     /// Handles a message from an effect that this screen requested.
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>);
+    fn received(&mut self, _request: RequestId, _message: P::Message, _cx: &mut Cx<'_, P>) {}
 
     /// Handles the result of work that this screen requested with `Cx::kit`.
     fn on_kit_answer(&mut self, _request: RequestId, _answer: KitAnswer, _cx: &mut Cx<'_, P>) {}
@@ -118,11 +132,11 @@ pub trait Screen<P: Program> {
     /// Called when the user accepts a prompt from [`Cx::confirm`].
     fn confirmed(&mut self, _request: RequestId, _cx: &mut Cx<'_, P>) {}
 
-    /// Called when something changes on the server. The screen should reload any affected data.
-    fn changed(&mut self, _change: &Change, _cx: &mut Cx<'_, P>) {}
+    /// Called when something changes on the server. Its [queries](Screen::queries) are reloaded without this.
+    fn changed(&mut self, _change: &WatchItem, _cx: &mut Cx<'_, P>) {}
 
     /// Returns true if the screen must get `change` even while it is hidden, because the screens above it use its data.
-    fn needs_while_hidden(&self, _change: &Change, _model: &P::Model) -> bool {
+    fn needs_while_hidden(&self, _change: &WatchItem, _model: &P::Model) -> bool {
         false
     }
 
@@ -160,6 +174,23 @@ pub trait Screen<P: Program> {
 
     /// Draws the screen. Must not read a clock or do I/O.
     fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>);
+}
+
+impl<P: Program> dyn Screen<P> + '_ {
+    /// Passes a change on the server to the screen and its queries. A screen with tabs calls this for each of them.
+    pub fn notify(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
+        for query in self.queries() {
+            if query.is_concerned(change, cx.model) {
+                query.expire();
+            }
+        }
+        self.changed(change, cx);
+    }
+
+    /// Takes the answers of the screen's queries, and starts those that are out of date. Returns true if it took one.
+    pub(crate) fn poll(&mut self, cx: &mut Cx<'_, P>) -> bool {
+        self.queries().into_iter().fold(false, |is_answered, query| query.poll(cx) | is_answered)
+    }
 }
 
 /// The tone of a toast (a short message at the bottom of the screen).
@@ -224,8 +255,21 @@ pub enum KitWork {
 pub enum Work<P: Program> {
     /// An effect that the program performs.
     Program(P::Effect),
+    /// A query or a change.
+    Operation(Operation<P>),
     /// An effect that the kit performs.
     Kit(KitWork),
+}
+
+impl<P: Program> Work<P> {
+    /// Returns true if the work goes on after its screen closes, and the program waits for it before it quits.
+    pub fn is_change(&self) -> bool {
+        match self {
+            Self::Program(effect) => P::is_change(effect),
+            Self::Operation(operation) => operation.is_change(),
+            Self::Kit(_) => false,
+        }
+    }
 }
 
 /// A requested effect and the recipient of its results.
@@ -259,6 +303,7 @@ pub(crate) struct UpdateOutput<P: Program> {
     pub(crate) confirm: Option<(ScreenId, RequestId, Confirm)>,
     pub(crate) cluster_time: Option<i64>,
     pub(crate) next_request: u64,
+    pub(crate) operations: Operations<P>,
 }
 
 impl<P: Program> Default for UpdateOutput<P> {
@@ -270,6 +315,7 @@ impl<P: Program> Default for UpdateOutput<P> {
             confirm: None,
             cluster_time: None,
             next_request: 1,
+            operations: Operations::default(),
         }
     }
 }
@@ -291,6 +337,11 @@ impl<P: Program> Cx<'_, P> {
         self.out.next_request += 1;
         self.out.issued.push(Issued { to, request, work });
         request
+    }
+
+    /// Returns a context whose requests belong to no screen.
+    pub(crate) fn for_model(&mut self) -> Cx<'_, P> {
+        Cx { model: self.model, now_ms: self.now_ms, screen: None, out: self.out }
     }
 
     fn navigate(&mut self, step: Navigation<P>) {

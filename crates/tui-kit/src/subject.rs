@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use lectern_cli::args::AssignmentRef;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 
 /// The course, task, page or test that a screen shows.
 #[derive(Clone, Debug, Default)]

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use lectern_cli::guest;
+use lectern_session::guest;
 use tokio::task::{AbortHandle, JoinSet};
 
 use crate::program::{Feed, Incoming, KitAnswer, Program, Reply};
@@ -34,23 +34,26 @@ impl<P: Program> Tasks<P> {
     /// Spawns a task for the issued work.
     pub(crate) fn start(&mut self, issued: Issued<P>) {
         let Issued { to, request, work } = issued;
-        match work {
-            Work::Program(effect) => {
-                let is_change = P::is_change(&effect);
-                let mut reply = Reply::new(to, request, self.feed.clone());
-                if let Some(screen) = to.filter(|_| is_change) {
-                    reply = reply.with_closed_flag(Arc::clone(self.closed_flags.entry(screen).or_default()));
-                }
-                let work = P::perform(self.env.clone(), effect, reply);
-                let handle = self.running.spawn(async move {
-                    work.await;
-                    request
-                });
-                if !is_change {
-                    self.abort_on_close(to, handle);
-                }
-            }
-            Work::Kit(work) => self.start_kit(to, request, work),
+        let is_change = work.is_change();
+        let mut reply = Reply::new(to, request, self.feed.clone());
+        if let Some(screen) = to.filter(|_| is_change) {
+            reply = reply.with_closed_flag(Arc::clone(self.closed_flags.entry(screen).or_default()));
+        }
+        let env = self.env.clone();
+        let handle = match work {
+            Work::Program(effect) => self.running.spawn(async move {
+                P::perform(env, effect, reply).await;
+                request
+            }),
+            Work::Operation(operation) => self.running.spawn_local(async move {
+                let answer = operation.run(&env, &reply).await;
+                reply.feed().send(Incoming::Answer(request, answer)).await;
+                request
+            }),
+            Work::Kit(work) => return self.start_kit(to, request, work),
+        };
+        if !is_change {
+            self.abort_on_close(to, handle);
         }
     }
 

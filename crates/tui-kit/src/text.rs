@@ -3,7 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-pub use lectern_cli::text::{clean, clean_body, points, size, span};
+pub use lectern_text::{clean, clean_body, points, size, span};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use unicode_normalization::UnicodeNormalization;
@@ -245,7 +245,7 @@ pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
 
 /// Formats a count with its noun, such as `1 answer` or `3 answers`.
 pub fn count(number: impl Into<u64>, noun: &str) -> String {
-    lectern_cli::text::count(number.into(), noun, &format!("{noun}s"))
+    lectern_text::count(number.into(), noun, &format!("{noun}s"))
 }
 
 #[cfg(test)]

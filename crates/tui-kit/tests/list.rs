@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use lectern_cli::Session;
+use lectern_client::WatchItem;
+use lectern_session::Session;
 use lectern_tui_kit::action::{Action, LIST, OPEN, REFRESH, Scope};
-use lectern_tui_kit::program::{Change, Program, Reply};
+use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
@@ -115,7 +116,7 @@ impl Screen<People> for Roster {
         }
     }
 
-    fn changed(&mut self, _change: &Change, cx: &mut Cx<'_, People>) {
+    fn changed(&mut self, _change: &WatchItem, cx: &mut Cx<'_, People>) {
         self.list.ask(cx, Load);
     }
 
@@ -153,7 +154,7 @@ fn reloads_once_if_data_changes_while_loading() {
     let mut people = harness(Roster::default());
     people.assert_shows("Loading the people");
     for index in 1..=50 {
-        people.change(Change::Resync { index });
+        people.change(WatchItem::Resync { index });
     }
     assert_eq!(people.effects().count(), 1);
     answer(&mut people, Ok(vec!["ada"]));

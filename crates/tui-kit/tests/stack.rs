@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use lectern_cli::Session;
-use lectern_client::Link;
+use lectern_client::{Link, WatchItem};
+use lectern_session::Session;
 use lectern_tui_kit::action::{Action, BACK, Group, LIST, OPEN, REFRESH, Scope};
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::mutation::Mutation;
-use lectern_tui_kit::program::{Change, Program, Reply};
+use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone, Unsaved};
@@ -122,7 +122,7 @@ impl Screen<Notes> for NoteList {
         cx.run(Effect::Delete);
     }
 
-    fn changed(&mut self, _change: &Change, cx: &mut Cx<'_, Notes>) {
+    fn changed(&mut self, _change: &WatchItem, cx: &mut Cx<'_, Notes>) {
         self.notes.start(cx.request(Effect::Load));
     }
 
@@ -253,7 +253,7 @@ fn action_scopes_are_valid() {
 fn stale_response_is_ignored() {
     let mut app = harness();
     let first = app.take(|effect| *effect == Effect::Load).unwrap();
-    app.change(Change::Resync { index: 1 });
+    app.change(WatchItem::Resync { index: 1 });
     let second = app.take(|effect| *effect == Effect::Load).unwrap();
     app.finish(&second, vec![Message::Loaded("new".into())]);
     app.finish(&first, vec![Message::Loaded("old".into())]);

@@ -4,14 +4,13 @@
 //! The YAML file that Autolab exports for a lab gives the expected file name and the points for each problem.
 
 use std::collections::HashMap;
-use std::fs;
-use std::io;
 use std::path::Path;
 use std::sync::LazyLock;
 use std::time::Duration;
+use std::{fs, io};
 
 use fancy_regex::Regex;
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use serde_json::Value;
 
 use super::{Parsed, parse_yaml, read_text};

@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use serde_json::{Map, Value, json};
 
 use super::formats::to_plain;

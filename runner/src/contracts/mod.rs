@@ -11,9 +11,9 @@ mod size;
 
 use std::path::Path;
 
-use lectern_cli::classroom::parse_yaml;
-use lectern_cli::protection::Judge;
-use lectern_cli::{Error, Result};
+use lectern_bundle::classroom::parse_yaml;
+use lectern_bundle::protection::Judge;
+use lectern_session::{Error, Result};
 
 use crate::check::{Work, Workspace};
 use crate::safe_folder::Folder;

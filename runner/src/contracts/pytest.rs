@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
-use lectern_cli::test_files::Layout;
-use lectern_cli::{Error, Result};
+use lectern_bundle::test_files::Layout;
 use lectern_grading::points::POINT;
+use lectern_session::{Error, Result};
 use serde::Deserialize;
 
 use super::classroom::shares;

@@ -8,7 +8,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use super::{Environment, LAYERS};
 use crate::check::{Step, Workspace, describe_failure};

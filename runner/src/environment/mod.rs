@@ -12,7 +12,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::bundle::folder_digest;
 use crate::network::hide_passwords;

@@ -5,7 +5,8 @@ mod recipe;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use lectern_cli::{Error, Result, text};
+use lectern_session::{Error, Result};
+use lectern_text as text;
 use serde_json::{Value, json};
 
 use crate::check::{Step, Workspace, describe_failure};

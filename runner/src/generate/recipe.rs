@@ -1,7 +1,7 @@
 //! Finds the commands that build and start a solution in Python, C or Java.
 
-use lectern_cli::{Error, Result};
 use lectern_diagnosis::SourceFile;
+use lectern_session::{Error, Result};
 
 /// The shell commands for a program.
 #[derive(Clone, Debug, PartialEq, Eq)]

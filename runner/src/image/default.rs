@@ -1,11 +1,10 @@
 //! Builds the default image: Debian 12 with the tools in `default.sh`.
 
-use std::fs;
-use std::io;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::{fs, io};
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use serde_json::{Value, json};
 
 use super::import::{host_architecture, sha256, sha256_of_file};

@@ -7,7 +7,7 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use serde_json::Value;
 
 use super::reference;

@@ -16,7 +16,7 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 use serde::{Deserialize, Serialize};
 
 use crate::{ScratchDir, StateDir};
@@ -191,7 +191,7 @@ impl Images {
         let notes = ignored.into_iter().filter_map(|(key, instead)| {
             let value =
                 config["config"][key].as_str().filter(|it| !["", "/", "root", "0", "/autograder"].contains(it))?;
-            Some(format!("The image's {key}, {}, is ignored. Tests {instead}.", lectern_cli::text::clean(value)))
+            Some(format!("The image's {key}, {}, is ignored. Tests {instead}.", lectern_text::clean(value)))
         });
         Ok(Image { root: self.path(&id).join("root"), id, pinned, variables, notes: notes.collect() })
     }

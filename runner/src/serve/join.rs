@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
-use lectern_cli::{Error, output};
 use lectern_client::{ClusterAddress, Fingerprint, Trust, v1};
+use lectern_session::{Error, output};
 use lectern_setup::{InstallArgs, Installer, JoinTokenText, Plan, Result, WorkerJoin, files};
 use serde_json::json;
 
@@ -16,8 +16,8 @@ pub fn join(
     token: &str,
     install: &InstallArgs,
     as_json: bool,
-    check_machine: &dyn Fn() -> lectern_cli::Result<()>,
-) -> lectern_cli::Result<()> {
+    check_machine: &dyn Fn() -> lectern_session::Result<()>,
+) -> lectern_session::Result<()> {
     let token = lectern_setup::read_token(token).map_err(|error| Error::usage(error.to_string()))?;
     let config = install.path("/etc/lectern-runner/runner.toml");
     let join = Join { token, config, as_json, check_machine: install.starts_units().then_some(check_machine) };
@@ -31,7 +31,7 @@ struct Join<'a> {
     token: JoinTokenText,
     config: PathBuf,
     as_json: bool,
-    check_machine: Option<&'a dyn Fn() -> lectern_cli::Result<()>>,
+    check_machine: Option<&'a dyn Fn() -> lectern_session::Result<()>>,
 }
 
 impl Join<'_> {

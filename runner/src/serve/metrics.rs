@@ -3,8 +3,8 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use lectern_cli::{Error, Result};
 use lectern_metrics::{Exporter, Metric, register};
+use lectern_session::{Error, Result};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 

@@ -25,10 +25,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lectern_cli::{Error, Result};
 use lectern_client::{Client, new_key, v1};
 use lectern_metrics::supervisor::{self, Phase};
 use lectern_runner::Runner;
+use lectern_session::{Error, Result};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 

@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use lectern_cli::Error;
 use lectern_client::v1;
 use lectern_runner::{Bundle, Correction, Environment, ImageRef, Limits, Runner, ScratchDir, unpack};
+use lectern_session::Error;
 
 use super::worker::Verdict;
 

@@ -2,12 +2,11 @@
 //! processes have exited. Otherwise the checks leased to those processes would be stuck for minutes, until the leases
 //! expire.
 
-use std::fs;
 use std::path::{Path, PathBuf};
-use std::process;
+use std::{fs, process};
 
-use lectern_cli::Result;
 use lectern_client::{new_key, private_file};
+use lectern_session::Result;
 
 /// Identifies this runner process, and earlier ones that the cluster may believe are still running.
 #[derive(Debug)]

@@ -5,10 +5,11 @@ use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use lectern_cli::{Error, zip_file};
 use lectern_client::{Client, SmallFiles, now_ms, v1};
+use lectern_files::zip_file;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS};
 use lectern_runner::{History, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work};
+use lectern_session::Error;
 use tokio::sync::OnceCell;
 
 use super::downloads::{self, Downloads};

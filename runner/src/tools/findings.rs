@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use lectern_cli::Result;
 use lectern_grading::points;
+use lectern_session::Result;
 
 use super::{DOWNLOAD_FAILED, MISSING, Tools, is_full};
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Work, truncate_middle};

@@ -26,7 +26,7 @@ use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use lectern_cli::{Error, Result};
+use lectern_session::{Error, Result};
 
 use crate::check::{Step, Workspace};
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Work, process};

@@ -2,12 +2,15 @@
 //! tables.
 
 use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, OverrideRecord, SubmissionRecord, Submitter, command::Body, submitter,
+    AssignmentRecord, CourseRecord, OverrideRecord, SubmissionRecord, Submitter, submitter,
 };
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{
     self, AccountRights, AssignmentSettings, CourseState, EnrollmentType, GradingPolicy, OverrideSettings,
-    SubmissionType, change_grades_request::What, grade_rule::How,
+    SubmissionType,
 };
 use prost::Message;
 
@@ -141,8 +144,10 @@ impl Class {
     pub(crate) fn postpone(&mut self, slug: &str, due_at_ms: i64) {
         let (course, assignment) = ("cs101".to_owned(), slug.to_owned());
         let get = v1::GetAssignmentRequest { course: course.clone(), assignment: assignment.clone() };
-        let current =
-            self.world.query("ines", |view| crate::requests::assignments::get_assignment(view, &get)).unwrap();
+        let current = self
+            .world
+            .query("ines", |view| crate::requests::coursework::assignments::get_assignment(view, &get))
+            .unwrap();
         let current = current.assignment.unwrap();
         let request = v1::UpdateAssignmentRequest {
             course,

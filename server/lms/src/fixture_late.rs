@@ -6,7 +6,7 @@ use lectern_proto::v1;
 
 use crate::fixture::Class;
 use crate::records::policy;
-use crate::requests::assignments;
+use crate::requests::coursework::assignments;
 
 /// Returns a late rule that spends late days, with `options` applied to it.
 pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {

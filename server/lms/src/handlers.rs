@@ -12,24 +12,35 @@
 
 pub(crate) use crate::clock::{advance, raise_feature_level};
 // `mark_read` is imported by name below, because other modules have helper functions with the same name.
-#[doc(no_inline)]
-pub use crate::requests::activity::*;
-#[doc(no_inline)]
-pub use crate::requests::course_base::*;
-#[doc(no_inline)]
-pub use crate::requests::files::read_files;
-pub(crate) use crate::requests::notifications::mark_read;
-#[doc(no_inline)]
-pub use crate::requests::{
-    accesses::*, accounts::*, announcements::*, assignments::*, attempts::*, audit::*, auth::*, bulk::*, calendar::*,
-    checks::*, codes::*, comments::*, course_grade::*, courses::*, drafts::*, enrollments::*, erasure::*,
-    extensions::*, feedback::*, final_grades::*, gates::*, gradebook::*, graders::*, grades::*, grading_policy::*,
-    groups::*, history::*, home::*, identities::*, invitations::*, join_codes::*, links::*, mail::*, materials::*,
-    notifications::*, outages::*, overrides::*, own_records::*, quizzes::*, recalculation::*, receipts::*,
-    registrar::*, regrades::*, retention::*, roster::*, rubrics::*, sections::*, ssh_keys::*, statistics::*,
-    submissions::*, teams::*, terms::*, threads::*, time_correction::*, tutors::*, uploads::*, workers::*,
+pub use crate::requests::admin::{
+    accounts::*, auth::*, codes::*, erasure::*, gates::*, identities::*, links::*, own_records::*, retention::*,
+    ssh_keys::*, terms::*, time_correction::*, tutors::*, workers::*,
 };
 #[doc(no_inline)]
-pub use crate::requests::{allowances::*, postponing::*, time_requests::*};
+pub use crate::requests::course::course_base::*;
+pub use crate::requests::course::{calendar::*, courses::*, home::*, materials::*};
 #[doc(no_inline)]
-pub use crate::requests::{attendance::*, proctoring::*};
+pub use crate::requests::coursework::activity::*;
+#[doc(no_inline)]
+pub use crate::requests::coursework::attendance::*;
+#[doc(no_inline)]
+pub use crate::requests::coursework::files::read_files;
+pub use crate::requests::coursework::{
+    assignments::*, attempts::*, drafts::*, history::*, receipts::*, submissions::*, uploads::*,
+};
+#[doc(no_inline)]
+pub use crate::requests::deadlines::{allowances::*, extension_requests::*, postponing::*};
+pub use crate::requests::deadlines::{extensions::*, late_work::*, outages::*};
+#[doc(no_inline)]
+pub use crate::requests::grading::{
+    accesses::*, audit::*, bulk::*, comments::*, feedback::*, graders::*, grades::*, recalculation::*, regrades::*,
+    rubrics::*,
+};
+pub(crate) use crate::requests::messages::notifications::mark_read;
+pub use crate::requests::messages::{announcements::*, mail::*, notifications::*, threads::*};
+pub use crate::requests::people::{enrollments::*, invitations::*, join_codes::*, roster::*, sections::*, teams::*};
+pub use crate::requests::quizzes::proctoring::*;
+pub use crate::requests::results::{
+    course_grade::*, final_grades::*, gradebook::*, grading_policy::*, groups::*, registrar::*, statistics::*,
+};
+pub use crate::requests::{checks::*, quizzes::*};

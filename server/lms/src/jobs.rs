@@ -7,13 +7,15 @@
 //! Background jobs have no due time (`LOW_PRIORITY`). They only run when an `Advance` has capacity left after the due
 //! jobs. This way, quizzes end on time even while many files are being deleted.
 
-use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledRelease, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledRelease};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::records::{assignment, dates};
+use crate::requests::admin::{auth, time_correction};
+use crate::requests::coursework::{submissions, uploads};
 use crate::requests::quizzes::regrade;
-use crate::requests::{auth, submissions, time_correction, uploads};
 use crate::rules::checks::{leases, outcome, public_runs, walk};
 use crate::rules::quizzes::closing;
 use crate::rules::rubrics::rescoring;
@@ -70,7 +72,7 @@ fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize
         Some(What::QuizWatch(entry)) => closing::reschedule_batch(tx, &entry),
         Some(What::Regrade(entry)) => regrade::run(tx, &entry),
         Some(What::Rescore(entry)) => rescoring::run(tx, &entry),
-        Some(What::Erasure(entry)) => crate::requests::erasure::run_batch(tx, &entry),
+        Some(What::Erasure(entry)) => crate::requests::admin::erasure::run_batch(tx, &entry),
         Some(What::Numbering(entry)) => Ok(crate::rules::anonymity::continue_numbering(tx, &entry)?),
         Some(What::Purge(entry)) => Ok(crate::rules::purge::run_batch(tx, &entry)?),
         Some(What::TimeMark(entry)) => time_correction::run_batch(tx, &entry),
@@ -117,7 +119,7 @@ fn announce_release(tx: &mut Tx<'_, '_>, time_ms: i64, release: &ScheduledReleas
     let key = key2(course_id, id);
     if let Some(material) = tx.store.record(tables::Materials, &key)? {
         if material.release_at_ms == Some(time_ms) {
-            let audience = crate::requests::materials::audience(tx, &material)?;
+            let audience = crate::requests::course::materials::audience(tx, &material)?;
             tx.event(EventKind::Material, course_id, id, audience);
         }
     } else if let Some(assignment) = tx.store.record(tables::Assignments, &key)? {

@@ -29,8 +29,8 @@
 //! # How a command works
 //!
 //! `apply.rs` decodes the command, checks its version, advances the time and identifies the actor (`access/actor.rs`).
-//! If the idempotency key was used before, it returns the recorded outcome (`rules/idempotency.rs`). Otherwise it calls
-//! the command's handler, which is in the module for that subject (`requests/courses.rs`, `requests/submissions.rs`,
+//! If the idempotency key was used before, it returns the recorded outcome (`rules/idempotency/`). Otherwise it calls
+//! the command's handler, which is in the module for that subject (`requests/course/courses/`, `requests/coursework/submissions/`,
 //! …). The handler gets a [`Tx`], which holds the tables with their pending changes, the actor, the time, the id source
 //! and the list of events. Queries are in the same modules as the handlers, and take a [`View`].
 //!
@@ -46,8 +46,6 @@
 
 mod access;
 mod apply;
-#[cfg(test)]
-mod class_size_tests;
 mod clock;
 #[cfg(test)]
 mod fixture;
@@ -59,27 +57,31 @@ mod fixture_late;
 mod fixture_outline;
 pub mod handlers;
 pub mod jobs;
-#[cfg(test)]
-mod leaks_tests;
 mod records;
 mod requests;
 pub mod restore;
 mod rules;
 mod store;
 pub mod testing;
+#[cfg(test)]
+mod tests;
 
 pub use access::actor::Actor;
 pub use access::context::{Audience, Context, Event, Tx, View};
 pub use access::{actor, delegation, read_recorder, watch};
 pub use apply::{Applied, ApplyError, apply};
 pub use records::{mastery, receipt_key};
-pub use requests::{
-    accesses, accounts, announcements, assignments, attempts, audit, auth, bulk, calendar, checks, codes, comments,
-    course_grade, courses, drafts, enrollments, extensions, feedback, files, gates, gradebook, graders, grades,
-    grading_policy, home, identities, join_codes, links, mail, materials, notifications, outages, overrides,
-    own_records, quizzes, receipts, registrar, regrades, retention, roster, rubrics, search, sections, ssh_keys,
-    statistics, teams, terms, threads, tutors, uploads, workers,
+pub use requests::admin::{
+    accounts, auth, codes, gates, identities, links, own_records, retention, ssh_keys, terms, tutors, workers,
 };
+pub use requests::course::{calendar, courses, home, materials, search};
+pub use requests::coursework::{assignments, attempts, drafts, files, receipts, uploads};
+pub use requests::deadlines::{extensions, late_work, outages};
+pub use requests::grading::{accesses, audit, bulk, comments, feedback, graders, grades, regrades, rubrics};
+pub use requests::messages::{announcements, mail, notifications, threads};
+pub use requests::people::{enrollments, join_codes, roster, sections, teams};
+pub use requests::results::{course_grade, gradebook, grading_policy, registrar, statistics};
+pub use requests::{checks, quizzes};
 pub use rules::disk_purge;
 pub use store::hex::{from_hex, to_hex};
 pub use store::overlay::{Change, Overlay};
@@ -87,6 +89,6 @@ pub use store::paging::PageRequest;
 pub use store::refusal::{Failure, Reason, Refusal, Result, refuse};
 pub use store::tables::{ALL_TABLES, Table};
 pub use store::{
-    Order, Rows, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits, lookup, memo, memory,
-    prefix_end, record_body, shapes, validate, words,
+    Order, Rows, Store, StoreError, StoreExt, decode, encode, ids, keys, levels, limits, lookup, memo, memory, phrases,
+    prefix_end, record_body, shapes, validate,
 };

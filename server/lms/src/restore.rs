@@ -14,14 +14,15 @@
 //! the time of the backup. The first leader therefore records an outage from then until now, which extends the
 //! deadlines in that period.
 
-use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord};
 
 use crate::store::keys::{NO_ID, key2};
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::overlay::Overlay;
+use crate::store::phrases::trail;
 use crate::store::tables::{self, Table};
-use crate::store::words::{self, trail};
-use crate::store::{Order, Store, StoreError, StoreExt, decode, encode};
+use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, phrases};
 
 /// The parameters of a restore.
 #[derive(Clone, Copy, Debug)]
@@ -49,9 +50,9 @@ pub struct RestoreSummary {
 pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> Result<RestoreSummary, StoreError> {
     let mut cluster = lookup::cluster(store)?;
     let level = cluster.feature_level;
-    let (subject, subject_words) = words::to_stored(trail::backup(&params.backup_id), level);
-    let (before, before_words) = words::to_stored(trail::cluster(&cluster.cluster_id), level);
-    let (after, after_words) = words::to_stored(trail::cluster(&params.cluster_id), level);
+    let (subject, subject_words) = phrases::to_stored(trail::backup(&params.backup_id), level);
+    let (before, before_words) = phrases::to_stored(trail::cluster(&cluster.cluster_id), level);
+    let (after, after_words) = phrases::to_stored(trail::cluster(&params.cluster_id), level);
     let audit = AuditRecord {
         audit_id: params.audit_id.into(),
         at_ms: cluster.now_ms,
@@ -91,14 +92,14 @@ pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> 
 
 #[cfg(test)]
 mod tests {
-    use crate::store::levels;
-    use crate::store::overlay::Change;
-    use lectern_proto::internal::v1::{ClusterRecord, IssueToken, command::Body};
+    use lectern_proto::internal::v1::command::Body;
+    use lectern_proto::internal::v1::{ClusterRecord, IssueToken};
     use lectern_proto::v1::{AccountRights, SignInResponse};
 
-    use crate::testing::{World, token};
-
     use super::*;
+    use crate::store::levels;
+    use crate::store::overlay::Change;
+    use crate::testing::{World, token};
 
     fn restore(world: &mut World, params: RestoreParams<'_>) -> RestoreSummary {
         let mut overlay = Overlay::new(&world.store);
@@ -146,7 +147,7 @@ mod tests {
         assert_eq!(lookup::cluster(&world.store).unwrap().cluster_id, "NEW");
         assert!(world.store.get(Table::Tokens, &token("root")).unwrap().is_none());
         let audit: AuditRecord = world.store.record(Table::Audit, &key2(NO_ID, &id)).unwrap().unwrap();
-        let after = words::render_stored(audit.after, audit.after_words.as_ref());
+        let after = phrases::render_stored(audit.after, audit.after_words.as_ref());
         assert_eq!((audit.action.as_str(), &*after), ("cluster.restore", "cluster NEW"));
     }
 }

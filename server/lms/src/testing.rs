@@ -2,9 +2,10 @@
 //! commands.
 
 use lectern_proto::COMMAND_VERSION;
+use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
     Command, CourseRecord, EnrollmentRecord, GateConnection, Outcome, RaiseFeatureLevel, Refusal, TokenRecord,
-    UserRecord, command::Body, outcome,
+    UserRecord, outcome,
 };
 use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentType, User, UserState};
 use prost::Message;
@@ -15,7 +16,7 @@ use crate::store::keys::{key1, key2};
 use crate::store::memory::MemoryStore;
 use crate::store::overlay::{Change, Overlay};
 use crate::store::tables::Table;
-use crate::store::{StoreExt, encode, levels, limits, lookup, refusal, words};
+use crate::store::{StoreExt, encode, levels, limits, lookup, phrases, refusal};
 
 /// An in-memory state machine with a clock and a log index that tests control.
 pub struct World {
@@ -194,7 +195,7 @@ impl World {
         let outcome = self.run_with_key(username, "", body);
         match outcome.result {
             Some(outcome::Result::Response(bytes)) => {
-                Ok(R::decode(&*words::append_import_rows(bytes, &outcome.rows)).expect("the response decodes"))
+                Ok(R::decode(&*phrases::append_import_rows(bytes, &outcome.rows)).expect("the response decodes"))
             }
             Some(outcome::Result::Refusal(refusal)) => Err(refusal.reason),
             None => panic!("the outcome has no result"),
@@ -234,8 +235,8 @@ impl World {
 
 /// Renders the messages of a refusal and of its rows, as a node does before it responds.
 pub fn with_messages(mut refusal: Refusal) -> Refusal {
-    refusal.message = words::sentence(&refusal).message;
-    refusal.rows.iter_mut().for_each(|row| row.message = words::row_message(row));
+    refusal.message = phrases::sentence(&refusal).message;
+    refusal.rows.iter_mut().for_each(|row| row.message = phrases::row_message(row));
     refusal
 }
 

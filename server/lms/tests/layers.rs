@@ -91,7 +91,7 @@ fn refusal_messages_are_defined_in_catalog() {
         let name = file.strip_prefix(&root).expect("below the root").display().to_string();
         let source = fs::read_to_string(file).expect("a source can be read");
         let has_inline_message = source.contains("Refusal::new(") && !name.contains("test");
-        assert!(!has_inline_message, "{name} has an inline refusal message: move it to store/words/because/");
+        assert!(!has_inline_message, "{name} has an inline refusal message: move it to store/phrases/because/");
     }
 }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use jiff::Timestamp;
-use lectern_lms::words;
+use lectern_lms::phrases;
 use serde_json::{Value, json};
 
 use super::BackupError;
@@ -430,8 +430,8 @@ fn pruned_text(pruned: &Pruned) -> String {
     let of_clusters = if *clusters > 1 { format!(", of {clusters} unrelated clusters") } else { String::new() };
     format!(
         "Deleted {} with {} of {bytes} bytes; {} left{of_clusters}.{}",
-        words::count(backups.len(), "backup"),
-        words::count(*files, "file"),
+        phrases::count(backups.len(), "backup"),
+        phrases::count(*files, "file"),
         if *kept == 1 { "1 is".to_owned() } else { format!("{kept} are") },
         oldest.unwrap_or_default()
     )

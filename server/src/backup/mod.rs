@@ -16,11 +16,11 @@
 //!
 //! * `keys.rs` decrypts the repository's master key with the passphrase and derives the other keys.
 //! * `encrypt.rs` compresses, encrypts and authenticates a single file.
-//! * `repository.rs` manages the directory shown above. `manifest.rs` describes one backup. `prune.rs` deletes old
+//! * `repository/` manages the directory shown above. `manifest.rs` describes one backup. `prune.rs` deletes old
 //!   backups.
 //! * `control.rs` and `serve.rs` let a backup request a checkpoint from a running node.
 //! * `source.rs` provides the files to back up, from a checkpoint or from a stopped node's directory.
-//! * `create.rs`, `verify.rs` and `restore.rs` implement the main operations, and `cli.rs` defines their subcommands.
+//! * `create/`, `verify.rs` and `restore.rs` implement the main operations, and `cli.rs` defines their subcommands.
 //! * `first.rs` creates the repository and the first backup for `lectern-server setup`.
 //! * `scratch.rs` provides the temporary directory that a backup is decrypted into for verification.
 //!

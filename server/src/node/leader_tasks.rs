@@ -189,7 +189,7 @@ async fn read_cluster_record(node: &Node) -> Result<ClusterRecord, NodeError> {
 async fn propose(node: &Node, body: Body) -> Result<(), NodeError> {
     let outcome = node.propose_now(Command { body: Some(body), ..Command::default() }).await?;
     if let Some(lectern_proto::internal::v1::outcome::Result::Refusal(refusal)) = outcome.result {
-        let message = lectern_lms::words::sentence(&refusal).message;
+        let message = lectern_lms::phrases::sentence(&refusal).message;
         tracing::warn!(reason = refusal.reason, message, "a leader's duty was refused");
     }
     Ok(())

@@ -8,7 +8,7 @@
 use std::collections::HashMap;
 use std::time::Duration;
 
-use lectern_lms::{Failure, Reason, StoreError, Table, words};
+use lectern_lms::{Failure, Reason, StoreError, Table, phrases};
 use lectern_proto::internal::v1 as internal;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
@@ -149,7 +149,7 @@ pub fn too_many_attempts(wait: Duration) -> Status {
 
 /// Converts a refusal from the state machine to a status. The message text is rendered here, on this node.
 pub fn from_refusal(refusal: internal::Refusal) -> Status {
-    let words::Sentence { message, advice } = words::sentence(&refusal);
+    let phrases::Sentence { message, advice } = phrases::sentence(&refusal);
     let mut info_metadata: HashMap<String, String> = refusal.metadata.into_iter().collect();
     if !advice.is_empty() {
         info_metadata.insert(ADVICE_KEY.into(), advice);
@@ -170,7 +170,7 @@ pub fn from_refusal(refusal: internal::Refusal) -> Status {
 fn rows_that_fit(rows: &[internal::RowProblem]) -> Vec<(String, String)> {
     const OVERHEAD: usize = 22;
     let describe = |row: &internal::RowProblem| {
-        let problem = words::row_message(row);
+        let problem = phrases::row_message(row);
         let description = if row.subject.is_empty() { problem } else { format!("{}: {problem}", row.subject) };
         (format!("line {}", row.line), description)
     };

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use lectern_lms::{Reason, levels, words};
+use lectern_lms::{Reason, levels, phrases};
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, command::Body, outcome};
 use lectern_proto::v1::StartQuizAttemptRequest;
@@ -137,7 +137,7 @@ impl Api {
         let proposed = tokio::time::timeout(DEADLINE, self.node.propose(command)).await;
         let outcome = proposed.map_err(|_| errors::outcome_unknown())?.map_err(|error| errors::from_node(&error))?;
         match outcome.result {
-            Some(outcome::Result::Response(response)) => Ok(words::append_import_rows(response, &outcome.rows)),
+            Some(outcome::Result::Response(response)) => Ok(phrases::append_import_rows(response, &outcome.rows)),
             Some(outcome::Result::Refusal(refusal)) => Err(errors::from_refusal(refusal)),
             None => Err(errors::internal("a command had no outcome")),
         }

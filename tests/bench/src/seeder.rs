@@ -97,7 +97,7 @@ impl Seeder {
                 let (index, term) = (self.applied.index, self.applied.term);
                 let done = apply(index, term, &command.encode_to_vec(), &mut overlay)?;
                 if let Some(outcome::Result::Refusal(refusal)) = done.outcome.result {
-                    return Err(format!("refused: {}", lectern_lms::words::sentence(&refusal).message).into());
+                    return Err(format!("refused: {}", lectern_lms::phrases::sentence(&refusal).message).into());
                 }
             }
             self.write_index += 1;

@@ -6,9 +6,9 @@ use std::io::{Cursor, Write as _};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use lectern_archive::{Archive, FORMAT, Parts, VERSION, Writer};
-use lectern_cli::archive::tree;
-use lectern_cli::zip_file::decode_entry_name;
 use lectern_extract::Notebook;
+use lectern_files::archive::tree;
+use lectern_files::zip_file::decode_entry_name;
 use lectern_items::{
     Format, Head, Imported, Page, html_to_text, read_items, read_question_bytes, read_quiz, read_rubric, write_items,
     write_quiz, write_rubric,

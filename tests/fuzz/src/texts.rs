@@ -3,11 +3,9 @@
 use std::ops::Range;
 
 use jiff::tz::TimeZone;
-use lectern_cli::args::{AssignmentRef, CourseArg, NumberedArg};
-use lectern_cli::dates::{parse, parse_past, parse_start};
 use lectern_client::ClusterAddress;
 use lectern_extract::{LINES_PER_PAGE, decode, paginate_text, sanitise};
-use lectern_fingerprint::{Fingerprint, numbers, words};
+use lectern_fingerprint::{Fingerprint, numbers, tokenizer};
 use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::decimal::Decimal;
 use lectern_grading::late_rule::Rule;
@@ -15,6 +13,8 @@ use lectern_grading::results::{self, CourseRules};
 use lectern_grading::{Level, Mark, Percent, Scheme, late_text, points};
 use lectern_items::{format_span, parse_span};
 use lectern_proto::{POINT, v1};
+use lectern_session::args::{AssignmentRef, CourseArg, NumberedArg};
+use lectern_text::dates::{parse, parse_past, parse_start};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
@@ -58,7 +58,7 @@ pub(crate) fn typed(bytes: &[u8]) {
     assert_display_round_trip::<NumberedArg>(text);
     assert_display_round_trip::<Chord>(text);
     assert_display_round_trip::<ClusterAddress>(text);
-    drop(lectern_cli::args::duration(text));
+    drop(lectern_session::args::duration(text));
     assert_round_trip_if_valid(text, |text| late_text::parse_duration(text).ok(), |it| late_text::format_duration(*it));
     let level = |level: &Level| format!("{}={}", level.name, level.from);
     let levels = |scheme: &Scheme| scheme.levels().iter().map(level).collect::<Vec<_>>().join(" ");

@@ -82,7 +82,7 @@ impl Term {
         match applied.outcome.result.expect("every outcome has a result") {
             outcome::Result::Response(bytes) => {
                 client::remember(self, command.body.as_ref(), &bytes);
-                Ok(lectern_lms::words::append_import_rows(bytes, &applied.outcome.rows))
+                Ok(lectern_lms::phrases::append_import_rows(bytes, &applied.outcome.rows))
             }
             outcome::Result::Refusal(refusal) => {
                 let refusal = testing::with_messages(refusal);

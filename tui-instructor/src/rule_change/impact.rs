@@ -1,7 +1,10 @@
 //! Previews and describes how a change to the grading rules would affect a course's grades.
 
-use lectern_cli::{Error, Result, Session, json, text};
-use lectern_proto::v1::{self, rule_change::Request};
+use lectern_cli::json;
+use lectern_proto::v1;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::{GRADING_RULES_LEVEL, writes};

@@ -4,16 +4,30 @@
 //! Subcommands and screens both call [`review`], and differ only in how they prompt the user (see [`User`]). To preview
 //! another type of request, add it to the list in `writes.rs`.
 
+pub mod args;
+pub mod command;
 mod impact;
+pub mod keys;
+mod old_servers;
 mod question;
+pub mod screen;
 mod writes;
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, assignment, text};
-use lectern_proto::v1::{self, change_grades_request::What, grade_rule::How, rule_change::Request};
+use lectern_cli::coursework::assignment;
+use lectern_proto::v1;
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
 
+pub use command::Reviewed;
 pub use impact::{Impact, preview};
+pub use old_servers::check_server;
 pub use question::{Answer, Prompt, Question, User};
+#[cfg(test)]
+pub use writes::is_unreviewed;
 pub use writes::{RuleWrite, course, in_change};
 
 /// The cluster feature level of version 0.3. It added previews of grade changes, late rules, formulas, and final grades

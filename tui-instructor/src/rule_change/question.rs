@@ -1,15 +1,16 @@
 //! The confirmation prompts for a change to the grading rules, both on the command line and in the full-screen
 //! interface.
 
-use lectern_cli::table::{cut, keep};
-use lectern_cli::{Result, input, text};
+use lectern_session::{Result, input};
+use lectern_text as text;
+use lectern_text::table::{cut, keep};
 use lectern_tui_kit::program::{Incoming, Reply};
 use lectern_tui_kit::remote::RequestId;
 use tokio::sync::mpsc;
 
 use super::Impact;
-use crate::effects::Message;
-use crate::program::Instructor;
+use crate::app::effects::Message;
+use crate::app::program::Instructor;
 
 /// The maximum number of changed grades to list above a command-line prompt.
 const MAX_LISTED: usize = 10;
@@ -97,7 +98,7 @@ impl User<'_> {
 
 fn ask_in_terminal(question: &Question) -> Result<Answer> {
     if let Some(impact) = &question.impact {
-        lectern_cli::output::note(&impact.describe(MAX_LISTED));
+        lectern_session::output::note(&impact.describe(MAX_LISTED));
     }
     let choices = match question.no {
         Some(no) => format!("y: {}. n: {no}. Enter: cancel.", question.yes),

@@ -1,10 +1,12 @@
 //! The list of writes that can change grades.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Session, assignment};
-use lectern_proto::v1::{self, rule_change::Request};
+use lectern_cli::coursework::assignment;
+use lectern_proto::v1;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::Session;
+use lectern_session::args::AssignmentRef;
 
-use crate::effects::Change;
+use crate::app::effects::Change;
 
 /// A write that can change grades.
 pub trait RuleWrite: Send {
@@ -52,6 +54,12 @@ macro_rules! rule_writes {
                 Change::ImportRosters(rosters) => rosters.iter_mut().map(|it| it as &mut dyn RuleWrite).collect(),
                 _ => Vec::new(),
             }
+        }
+
+        /// Returns true if a screen sends a write that can change grades without a preview.
+        #[cfg(test)]
+        pub fn is_unreviewed(operation: &lectern_tui_kit::operation::Operation<crate::app::Instructor>) -> bool {
+            $(operation.get::<v1::$request>().is_some())||* || $(operation.get::<v1::$keeping_request>().is_some())||*
         }
 
         /// Returns a copy of the write with its `lower` field set. That field decides whether posted grades may fall.

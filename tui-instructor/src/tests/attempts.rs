@@ -6,9 +6,9 @@ use lectern_tui_kit::remote::RequestId;
 use super::fake::{Fake, Scenario, event, rubric};
 use super::grading::{effect_of, open_grading, work_ref};
 use super::{keys, settle_altered, settled, start_and_press};
-use crate::effects::{Change, Effect, FileText, Message, Read, Work};
-use crate::model::grading_session::GradingSession;
-use crate::model::sheet::Sheet;
+use crate::app::effects::{Change, Effect, FileText, Message, Read, Work};
+use crate::grading::marking::grading_session::GradingSession;
+use crate::grading::marking::sheet::Sheet;
 
 /// After a grade is deleted, the student's next grade is sent with base revision 0, as if the student had never been
 /// graded.
@@ -53,7 +53,7 @@ fn grading_screen_shows_newest_attempt() {
     keys(&mut program, &mut fake, "esc");
     fake.attempts = 2;
     program.change(event(v1::EventKind::Submission));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "enter");
     program.assert_shows("attempt 2 of 2");
 
@@ -64,7 +64,7 @@ fn grading_screen_shows_newest_attempt() {
     fake.attempts = 3;
     program.change(event(v1::EventKind::Submission));
     program.finish(&issued, old);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("attempt 3 of 3");
 }
 

@@ -6,16 +6,16 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario, rubric};
 use super::{fill, keys, signed_in, start_and_press};
-use crate::builder::{BuilderScreen, Part};
-use crate::effects::{Change, Effect, Message};
-use crate::model::AssignmentRef;
-use crate::program::Instructor;
+use crate::app::effects::{Change, Effect, Message};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::assignments::builder::{BuilderScreen, Part};
 
 fn open(slug: &str, part: Part, pressed: &str) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
     fake.rubric.rubric = rubric();
     let mut program = Harness::new(signed_in(), BuilderScreen::new(AssignmentRef::new("cs101", slug), part), NOW);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, pressed);
     (program, fake)
 }
@@ -48,7 +48,7 @@ fn new_criterion_joins_a_colleagues_change() {
         &save,
         vec![Message::Changed(Err(Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") }))],
     );
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
     let saved = saved_rubric(&fake);
     assert_eq!((saved.base_revision, &*saved.criteria[2].key), (2, "style-2"));

@@ -5,8 +5,8 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::event;
 use super::start_and_press;
-use crate::effects::{Effect, Read};
-use crate::program::Instructor;
+use crate::app::effects::{Effect, Read};
+use crate::app::program::Instructor;
 
 fn reads(program: &Harness<Instructor>) -> Vec<&Read> {
     program.effects().filter_map(|effect| if let Effect::Read(read) = effect { Some(read) } else { None }).collect()

@@ -4,7 +4,7 @@ use lectern_proto::v1::{self, RerunAction};
 
 use super::fake::checks::rerun;
 use super::{keys, settle_altered, start_and_press};
-use crate::effects::{Change, Effect, Message, Read};
+use crate::app::effects::{Change, Effect, Message, Read};
 
 fn actions(changes: &[Change]) -> Vec<RerunAction> {
     changes

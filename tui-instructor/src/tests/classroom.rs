@@ -6,16 +6,16 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario};
 use super::{keys, settle_altered, signed_in, start_and_press};
-use crate::effects::{Change, Effect, Message};
-use crate::model::AssignmentRef;
-use crate::program::Instructor;
-use crate::screens::attendance::AttendanceScreen;
-use crate::screens::live_quiz::LiveQuizScreen;
+use crate::app::effects::{Change, Effect, Message};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::assignments::attendance::screen::AttendanceScreen;
+use crate::quizzes::proctoring::screen::LiveQuizScreen;
 
 fn open<S: Screen<Instructor> + 'static>(screen: fn(AssignmentRef) -> S) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = Harness::new(signed_in(), screen(AssignmentRef::new("cs101", "lab3")), NOW);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     (program, fake)
 }
 
@@ -65,7 +65,7 @@ fn assignments_can_be_filtered_by_section() {
 fn can_mark_attendance_while_save_is_pending() {
     let (mut program, mut fake) = open(AttendanceScreen::new);
     program.keys("y n");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     let marks = fake.changes.iter().map(|change| {
         let Change::MarkAttendance(request) = change else { panic!("{change:?}") };
         (request.users[0].as_str(), request.presence())

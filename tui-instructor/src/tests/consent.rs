@@ -10,8 +10,8 @@ use tokio::sync::mpsc::error::TryRecvError;
 
 use super::fake::person;
 use super::start_and_press;
-use crate::effects::Message;
-use crate::program::Instructor;
+use crate::app::effects::Message;
+use crate::app::program::Instructor;
 use crate::rule_change::{Answer, Impact, Prompt, Question};
 
 fn impact() -> Impact {

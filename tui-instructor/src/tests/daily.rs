@@ -11,10 +11,10 @@ use lectern_tui_kit::theme::ThemeName;
 
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
-use crate::actions::SCOPES;
-use crate::effects::{Change, Effect, Message, Read};
-use crate::program::Instructor;
-use crate::screens::home::HomeScreen;
+use crate::app::effects::{Change, Effect, Message, Read};
+use crate::app::keys::SCOPES;
+use crate::app::program::Instructor;
+use crate::home::HomeScreen;
 
 const DAY: i64 = 24 * 3_600_000;
 
@@ -41,7 +41,7 @@ fn home_shows_tasks_and_charts() {
         let mut program: Harness<Instructor> =
             Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
         let mut fake = Fake::new(Scenario::Busy);
-        program.settle(|effect| fake.answer(effect));
+        program.serve(&mut fake);
         for text in ["1 extension request", "19 of 20 submitted", "median 7/10", "a day"] {
             program.assert_shows(text);
         }
@@ -179,7 +179,7 @@ fn opening_date_moves_only_on_request() {
         let (mut program, mut fake) = start_and_press("");
         program.keys("enter");
         super::settle_altered(&mut program, &mut fake, |message| {
-            if let crate::effects::Message::Assignments(Ok(all)) = message {
+            if let crate::app::effects::Message::Assignments(Ok(all)) = message {
                 all[0].settings.as_mut().unwrap().unlock_at_ms = Some(NOW - DAY);
             }
         });
@@ -227,7 +227,7 @@ fn new_assignment_needs_only_title() {
     program.type_text("Lab 4: Lists\nfri");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::CreateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let due = request.settings.as_ref().and_then(|settings| settings.due_at_ms).map(lectern_cli::format::rfc3339);
+    let due = request.settings.as_ref().and_then(|settings| settings.due_at_ms).map(lectern_text::format::rfc3339);
     assert_eq!((&*request.slug, due.as_deref()), ("lab-4", Some("2026-11-27T22:59:59Z")));
 }
 
@@ -335,7 +335,7 @@ fn corrected_score_waits_for_previous_save() {
     let (mut program, mut fake) = start_and_press("enter 6 e");
     program.keys("7 enter up 8 enter");
     assert_eq!(program.effects().filter(|effect| matches!(effect, Effect::Change { .. })).count(), 1);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert_eq!(typed_scores(&fake), [("ada", "hw1", 7 * POINT), ("ada", "hw1", 8 * POINT)]);
     let [Change::SetScore(first), Change::SetScore(second)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
     assert_ne!(first.base_revision, second.base_revision);
@@ -380,12 +380,12 @@ fn widening_terminal_loads_submission_preview() {
     let (mut program, mut fake) = start_and_press("3");
     program.keys("enter");
     program.screen();
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.size = (200, 50);
     program.assert_shows("Loading the submission");
     assert!(program.app().wakes_at().is_some_and(|at| at <= NOW + 1_000));
     program.advance_time(1_000);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_hides("Loading the submission");
 }
 

@@ -1,7 +1,7 @@
 //! Tests of the end-of-term screens, which post grades and set final grades.
 
 use super::{keys, settle_altered, start_and_press};
-use crate::effects::{Change, Effect, ImportFiles, Message, Read};
+use crate::app::effects::{Change, Effect, ImportFiles, Message, Read};
 
 #[test]
 fn posting_all_grades_needs_confirmation() {

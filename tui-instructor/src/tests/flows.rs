@@ -11,10 +11,10 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, PAGE_SIZE, Scenario, event, me};
 use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
-use crate::effects::{Change, Effect, ImportFiles, Message, Read};
-use crate::model::Model;
-use crate::program::Instructor;
-use crate::screens::home::HomeScreen;
+use crate::app::effects::{Change, Effect, ImportFiles, Message, Read};
+use crate::app::model::Model;
+use crate::app::program::Instructor;
+use crate::home::HomeScreen;
 
 /// Presses Tab until the field with this label has the focus.
 fn focus(program: &mut Harness<Instructor>, label: &str) {
@@ -200,7 +200,7 @@ fn form_rejects_closing_date_before_due_date() {
     program.type_text("2020-01-01");
     program.keys("ctrl-s");
     program.assert_shows("It cannot close before it is due.");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.changes.is_empty());
 }
 
@@ -365,7 +365,7 @@ fn exports_gradebook_to_csv_file() {
         _ => None,
     });
     assert_eq!(written, Some(("gradebook-cs101.csv".into(), b"Student,ID\n".to_vec())));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Saved as gradebook-cs101.csv; only you can read it.");
 }
 

@@ -5,7 +5,7 @@ use lectern_proto::{POINT, v1};
 
 use super::fake::Fake;
 use super::{keys, settle_altered, start_and_press};
-use crate::effects::{Change, Message};
+use crate::app::effects::{Change, Message};
 
 fn saved_policy(fake: &Fake) -> v1::GradingPolicy {
     let [Change::UpdateGradingPolicy(request)] = &*fake.changes else { panic!("{:?}", fake.changes) };

@@ -12,14 +12,14 @@ use proptest::prelude::*;
 
 use super::fake::{Fake, NOW, Scenario, event, grade_from_request, person, rubric, unreachable_failure};
 use super::{keys, settle_altered, settled, signed_in, start_and_press};
-use crate::effects::{Effect, Message, Read, Work};
-use crate::grade_drafts::StoredDraft;
-use crate::model::grading_session::{GradeState, GradingSession};
-use crate::model::save::GradeInput;
-use crate::model::{AssignmentRef, WorkRef};
-use crate::program::Instructor;
-use crate::retry;
-use crate::screens::queue::QueueScreen;
+use crate::app::effects::{Effect, Message, Read, Work};
+use crate::app::model::{AssignmentRef, WorkRef};
+use crate::app::program::Instructor;
+use crate::grading::marking::grade_drafts::StoredDraft;
+use crate::grading::marking::grading_session::{GradeState, GradingSession};
+use crate::grading::marking::queue::QueueScreen;
+use crate::grading::marking::retry;
+use crate::grading::marking::save::GradeInput;
 
 /// Opens the grading screen on the first of twenty students. One student already has a grade, and one submitted
 /// nothing.
@@ -84,7 +84,7 @@ fn grades_are_saved_once_on_flaky_cluster() {
     }
     let keys: std::collections::BTreeSet<&String> = arrived.values().flatten().map(|(key, ..)| key).collect();
     assert_eq!(keys.len(), 20);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(!program.app().is_saving());
     program.assert_shows("20 saved");
 }
@@ -92,7 +92,7 @@ fn grades_are_saved_once_on_flaky_cluster() {
 pub(super) fn effect_of(issued: &lectern_tui_kit::screen::Issued<Instructor>) -> Option<&Effect> {
     match &issued.work {
         lectern_tui_kit::screen::Work::Program(effect) => Some(effect),
-        lectern_tui_kit::screen::Work::Kit(_) => None,
+        _ => None,
     }
 }
 
@@ -114,7 +114,7 @@ fn score_stays_unsaved_until_submission_is_shown() {
     program.keys("9 n");
     program.assert_shows("Not saved yet");
     fake.scenario = Scenario::Busy;
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.grades.is_empty(), "work that was never shown is not graded");
     keys(&mut program, &mut fake, "p ctrl-s");
     assert_eq!(fake.grades.len(), 1);
@@ -132,7 +132,7 @@ fn grading_requires_loaded_assignment() {
     });
     program.keys("enter");
     program.assert_shows("The assignment is not loaded yet.");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "enter = ctrl-s");
     assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(10 * POINT));
 }
@@ -143,7 +143,7 @@ fn prefetches_next_submissions() {
     fake.scenario = Scenario::Silent;
     for name in ["blaise", "chen", "dorothy"] {
         program.keys("n");
-        program.settle(|effect| fake.answer(effect));
+        program.serve(&mut fake);
         program.assert_shows(&format!("I, {name}, began with the hours"));
     }
 }
@@ -189,7 +189,7 @@ fn unfetched_files_are_not_shown_as_loading() {
 fn grade_applies_to_displayed_attempt() {
     let (mut program, mut fake) = open_grading();
     program.keys("9 ctrl-s");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.user.as_str(), request.attempt, request.base_revision), ("ada", 1, 0));
     // Go to Fatima, who submitted nothing.
@@ -207,12 +207,12 @@ fn invalid_score_is_kept_for_correction() {
     program.keys("1 . 2 . 3 n");
     program.assert_shows("`1.2.3` is not a number");
     program.assert_shows("Blaise Pascal");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.grades.is_empty());
     program.keys("p");
     program.assert_shows("1.2.3");
     program.keys("backspace backspace n");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert_eq!(fake.grades.len(), 1);
     assert_eq!(fake.grades[0].1.score, 12_000);
 }
@@ -224,7 +224,7 @@ fn quitting_warns_about_unsaved_grade() {
     program.assert_shows("Leave with 1 grade not saved?");
     program.keys("n esc");
     program.assert_shows("18 to grade");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.keys("esc esc q");
     program.assert_shows("Leave with 1 grade not saved?");
     program.keys("n");
@@ -243,7 +243,7 @@ fn prompts_user_if_grade_is_refused_while_quitting() {
     let refused =
         Message::Graded { place: work_ref, key, result: Err(Failure::local("somebody else graded meanwhile")) };
     program.finish(&saving, vec![refused]);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(!program.app().has_ended());
     program.assert_shows("Leave with 1 grade not saved?");
     program.keys("y");
@@ -259,7 +259,7 @@ fn quitting_waits_for_pending_saves() {
     program.keys("q");
     program.assert_shows("Quitting once 1 change is saved.");
     assert!(!program.app().has_ended());
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(program.app().has_ended());
     assert_eq!(fake.grades.len(), 1);
 }
@@ -365,7 +365,7 @@ fn scoring_is_blocked_until_rubric_loads() {
     });
     program.keys("1 n");
     program.assert_shows("the rubric is not loaded");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.grades.is_empty());
     program.assert_shows("3 to grade");
 }
@@ -393,7 +393,7 @@ fn feedback_draft_and_revision_survive_restart() {
     let (mut program, mut fake) = open_grading();
     program.keys("f");
     program.type_text("Well begun");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
 
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter");
@@ -414,7 +414,7 @@ fn closing_terminal_keeps_editor_text_as_draft() {
     let editing = program.take_kit().expect("the editor is requested");
     program.input(Input::Terminating);
     program.finish_kit(&editing, KitAnswer::Interrupted("Well begun\n".into()));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.grades.is_empty());
     assert!(
         matches!(fake.drafts.values().next(), Some(StoredDraft::Whole(it)) if it.feedback.as_deref() == Some("Well begun"))
@@ -574,7 +574,7 @@ proptest! {
         for step in steps {
             world.step(step);
             for (place, score) in &world.scores {
-                prop_assert_eq!(world.grading.score(place), lectern_cli::format::points(*score));
+                prop_assert_eq!(world.grading.score(place), lectern_text::format::points(*score));
             }
             for (place, words) in &world.feedback {
                 prop_assert_eq!(&world.grading.feedback(place), words);

@@ -2,8 +2,8 @@ use std::path::Path;
 
 use lectern_tui_kit::testkit::{check_guides, check_released_keys, check_scopes};
 
-use crate::actions::SCOPES;
-use crate::cli::Cli;
+use crate::app::cli::Cli;
+use crate::app::keys::SCOPES;
 
 #[test]
 fn action_keys_and_names_are_unique() {

@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 
 use super::{keys, start_and_press};
-use crate::effects::Change;
+use crate::app::effects::Change;
 
 #[test]
 fn late_rule_can_be_set_for_assignment_group() {

@@ -8,8 +8,8 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario, event, person, rubric};
 use super::{keys, settle_altered, settled};
-use crate::effects::{Change, Effect, Message};
-use crate::program::Instructor;
+use crate::app::effects::{Change, Effect, Message};
+use crate::app::program::Instructor;
 
 /// Opens the grading screen on the first of twenty students, for an assignment with a rubric.
 fn open_rubric_grading() -> (Harness<Instructor>, Fake) {
@@ -36,7 +36,7 @@ fn last_saved_marks(fake: &Fake) -> (String, Vec<Mark>) {
 fn hash_key_starts_manual_entry_of_points() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("2 # 3 ctrl-s");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert_eq!(last_saved_marks(&fake).1, [("right".to_owned(), Vec::new(), Some(3 * POINT))]);
 }
 
@@ -45,7 +45,7 @@ fn selected_levels_are_saved_when_moving_to_next_student() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("2 c 1 2 c . 5 n");
     program.assert_shows("Blaise Pascal");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     let expected = vec![
         ("right".to_owned(), vec!["most".to_owned()], None),
         ("style".to_owned(), vec!["names".to_owned(), "twice".to_owned()], None),
@@ -62,7 +62,7 @@ fn unsaved_rubric_scores_survive_restart() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("1 c 2 m");
     program.type_text("Twice.");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.keys("esc q");
     program.assert_shows("Leave with 1 grade not saved?");
 
@@ -119,10 +119,10 @@ fn marked_by_another(fake: &mut Fake, user: &str, level: &str) {
 fn toggling_level_twice_sends_nothing() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("1 1 n");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.rubric.mark_requests.is_empty());
     program.keys("p 0 c 0 c = ctrl-s");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("4 of 10");
     assert_eq!(fake.rubric.mark_requests.len(), 1);
 }
@@ -135,7 +135,7 @@ fn rubric_scores_apply_to_displayed_attempt() {
     keys(&mut program, &mut fake, "n p");
     fake.attempts = 2;
     program.change(event(v1::EventKind::Submission));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "1 ctrl-s");
     assert_eq!(fake.rubric.mark_requests.last().map(|request| request.attempt), Some(2));
 }
@@ -148,7 +148,7 @@ fn new_attempt_warning_fits_small_terminal() {
     program.assert_hides("counts now");
     fake.attempts = 2;
     program.change(event(v1::EventKind::Submission));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Attempt 2 counts now. You typed for attempt 1.");
 }
 
@@ -169,7 +169,7 @@ fn late_waiver_is_sent_only_if_changed() {
 fn one_criterion_can_be_graded_across_students() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("c b");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     for _ in 0..3 {
         keys(&mut program, &mut fake, "1 n");
     }
@@ -184,7 +184,7 @@ fn one_criterion_can_be_graded_across_students() {
 fn change_rubric(program: &mut Harness<Instructor>, fake: &mut Fake, edit: impl Fn(&mut Vec<v1::Criterion>)) {
     edit(&mut fake.rubric.rubric.criteria);
     program.change(event(v1::EventKind::Rubric));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(fake);
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn overwriting_scores_of_other_grader_requires_second_save() {
     program.keys("1");
     marked_by_another(&mut fake, "ada", "none");
     program.change(event(v1::EventKind::Grade));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("NOT saved");
     program.assert_shows("0 by Grace Hopper");
@@ -233,7 +233,7 @@ fn prefetched_work_shows_latest_rubric_scores() {
     let (mut program, mut fake) = open_rubric_grading();
     marked_by_another(&mut fake, "blaise", "most");
     program.change(event(v1::EventKind::Grade));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "n");
     program.assert_shows("2 to grade");
 }
@@ -247,7 +247,7 @@ fn saves_comments_and_feedback_with_scores() {
     program.type_text("Well argued.");
     program.keys("esc c c c");
     program.keys("- 1 ctrl-s");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     let request = fake.rubric.mark_requests.last().unwrap();
     assert_eq!(request.marks[0].comment, "Try 0.");
     let overall = request.overall.clone().unwrap();
@@ -276,7 +276,7 @@ fn shows_other_grader_until_hold_expires() {
     };
     fake.rubric.holds = vec![hold(0, NOW + 60_000)];
     program.change(event(v1::EventKind::GradingHold));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Tom Thumb is grading this");
     program.advance_time(60_000);
     program.assert_hides("Tom Thumb is grading this");
@@ -297,7 +297,7 @@ fn adds_and_deletes_line_comment() {
     program.type_text("Begin with the minutes.");
     program.keys("esc");
     program.assert_shows("being saved: Begin");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Grace Hopper: Begin");
     let request = fake.rubric.comment_requests.last().unwrap();
     assert_eq!((request.line, request.attempt, &*request.file_id), (3, 1, ""));
@@ -337,7 +337,7 @@ fn editing_a_pending_comment_does_not_duplicate_it() {
         program.keys("esc esc");
     }
     program.assert_shows("being saved: Why so?");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Grace Hopper: Why so?");
     let sent: Vec<(&str, &str)> = fake.rubric.comment_requests.iter().map(|it| (&*it.comment_id, &*it.text)).collect();
     assert_eq!(sent, [("", "Why"), ("n1", "Why so?")]);
@@ -350,11 +350,11 @@ fn line_comment_stays_on_original_attempt() {
     program.type_text("Why?");
     fake.attempts = 2;
     program.change(event(v1::EventKind::Submission));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.keys("esc");
     program.assert_hides("being saved: Why?");
     program.assert_shows("Your comment is on attempt 1");
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert_eq!(fake.rubric.comment_requests.last().map(|request| (request.line, request.attempt)), Some((3, 1)));
     program.assert_hides("Grace Hopper: Why?");
 }
@@ -368,7 +368,7 @@ fn line_comments_are_saved_once_after_restart() {
     program.type_text("And this");
     // The drafts are stored locally, but the program crashes before the cluster responds.
     fake.scenario = Scenario::Silent;
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     let sent = program.take(|effect| matches!(effect, Effect::LineComment { .. })).expect("the first comment is sent");
     let Work::Program(Effect::LineComment { key, .. }) = &sent.work else { panic!("{sent:?}") };
 
@@ -486,7 +486,7 @@ fn clicks_score_and_save() {
     }
     program.type_text("Good");
     super::click_on(&mut program, &super::fake::person(2).name);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("3 of 20");
     assert_eq!(
         last_saved_marks(&fake).1,

@@ -17,7 +17,7 @@ mod guide;
 mod late;
 mod marking;
 mod people;
-mod pictures;
+pub mod pictures;
 mod quizzes;
 mod random;
 mod situations;
@@ -29,42 +29,48 @@ mod writing;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::testkit::Harness;
 
-use crate::effects::Message;
-use crate::model::Model;
-use crate::program::Instructor;
-use crate::screens::home::HomeScreen;
+use crate::app::effects::Message;
+use crate::app::model::Model;
+use crate::app::program::Instructor;
+use crate::home::HomeScreen;
 use fake::{Fake, NOW, Scenario};
 
 /// Returns the model of a signed-in user.
-fn signed_in() -> Model {
+pub fn signed_in() -> Model {
     Model { account: account::State::signed_in("grace"), me: Some(fake::me()), ..Model::default() }
 }
 
 /// Starts the program on the home screen, with its initial requests still unanswered.
-fn at_home() -> Harness<Instructor> {
+pub fn at_home() -> Harness<Instructor> {
     Harness::new(signed_in(), HomeScreen::default(), NOW)
 }
 
 /// Starts the program on the home screen and answers all its initial requests.
-fn settled(fake: &mut Fake) -> Harness<Instructor> {
+pub fn settled(fake: &mut Fake) -> Harness<Instructor> {
     let mut program = at_home();
-    program.settle(|effect| fake.answer(effect));
+    program.serve(fake);
     program
 }
 
 /// Answers all pending requests, passing each response through `alter` first.
-fn settle_altered(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl Fn(&mut Message)) {
-    program.settle(|effect| {
-        let mut messages = fake.answer(effect)?;
-        for message in &mut messages {
-            alter(message);
+pub fn settle_altered(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl Fn(&mut Message)) {
+    struct Altered<'a, F>(&'a mut Fake, F);
+    impl<F: Fn(&mut Message)> lectern_tui_kit::testkit::FakeServer<Instructor> for Altered<'_, F> {
+        fn operation(&mut self, call: &mut fake::Call<'_>) {
+            self.0.operation(call);
         }
-        Some(messages)
-    });
+
+        fn effect(&mut self, effect: &crate::app::effects::Effect) -> Option<Vec<Message>> {
+            let mut messages = self.0.answer(effect)?;
+            messages.iter_mut().for_each(&self.1);
+            Some(messages)
+        }
+    }
+    program.serve(&mut Altered(fake, alter));
 }
 
 /// Starts the program against a fake cluster with sample data, and presses the given keys.
-fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {
+pub fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, pressed);
@@ -72,15 +78,15 @@ fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {
 }
 
 /// Presses each of the space-separated keys, answering all pending requests after each one.
-fn keys(program: &mut Harness<Instructor>, fake: &mut Fake, keys: &str) {
+pub fn keys(program: &mut Harness<Instructor>, fake: &mut Fake, keys: &str) {
     for key in keys.split_whitespace() {
         program.keys(key);
-        program.settle(|effect| fake.answer(effect));
+        program.serve(fake);
     }
 }
 
 /// Clicks the first place on the screen that shows `text`.
-fn click_on(program: &mut Harness<Instructor>, text: &str) {
+pub fn click_on(program: &mut Harness<Instructor>, text: &str) {
     let screen = program.screen();
     let found = (0..).zip(screen.lines()).find_map(|(row, line)| Some((row, line[..line.find(text)?].chars().count())));
     let (row, column) = found.unwrap_or_else(|| panic!("`{text}` is not on the screen:\n{screen}"));
@@ -88,7 +94,7 @@ fn click_on(program: &mut Harness<Instructor>, text: &str) {
 }
 
 /// Types each text, and presses tab after it.
-fn fill(program: &mut Harness<Instructor>, texts: &[&str]) {
+pub fn fill(program: &mut Harness<Instructor>, texts: &[&str]) {
     for text in texts {
         program.type_text(text);
         program.keys("tab");

@@ -6,9 +6,9 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario};
 use super::{keys, signed_in, start_and_press};
-use crate::effects::{Change, Effect, ImportFiles, Preview, Read};
-use crate::screens::home::HomeScreen;
-use crate::screens::import::PreviewScreen;
+use crate::app::effects::{Change, Effect, ImportFiles, Preview, Read};
+use crate::home::HomeScreen;
+use crate::legacy::import::PreviewScreen;
 
 #[test]
 fn imported_roster_matches_its_preview() {

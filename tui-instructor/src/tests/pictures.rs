@@ -12,10 +12,10 @@ use lectern_tui_kit::theme::ThemeName;
 
 use super::fake::{Fake, NOW, Scenario, check, person, rubric};
 use super::{keys, settled, signed_in};
-use crate::model::AssignmentRef;
-use crate::program::Instructor;
-use crate::screens::home::HomeScreen;
-use crate::screens::quiz::QuizScreen;
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::home::HomeScreen;
+use crate::quizzes::quiz::screen::QuizScreen;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (40, 12)];
 
@@ -31,7 +31,7 @@ fn open_screen(mut fake: Fake, path: &str, mood: Scenario) -> Harness<Instructor
     if path.is_empty() {
         let mut program = super::at_home();
         fake.scenario = mood;
-        program.settle(|effect| fake.answer(effect));
+        program.serve(&mut fake);
         return program;
     }
     let mut program = settled(&mut fake);
@@ -39,7 +39,7 @@ fn open_screen(mut fake: Fake, path: &str, mood: Scenario) -> Harness<Instructor
     keys(&mut program, &mut fake, before);
     program.keys(last);
     fake.scenario = mood;
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program
 }
 
@@ -137,7 +137,7 @@ fn open_quiz(mood: Scenario, pressed: &str) -> Harness<Instructor> {
     let mut fake = Fake::new(mood);
     let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
     let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.keys(pressed);
     program
 }
@@ -418,7 +418,7 @@ fn grading_screen_is_ascii_in_plain_mode() {
     let mut fake = Fake::new(Scenario::Busy);
     let ctx = RenderContext::new(ThemeName::Mono, true);
     let mut program: Harness<Instructor> = Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter 9 n");
     let screen = program.screen();
     assert!(screen.is_ascii(), "{screen}");
@@ -442,7 +442,7 @@ fn guide_screenshots_are_up_to_date() {
             let mut program: Harness<Instructor> =
                 Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
             program.size = size;
-            program.settle(|effect| fake.answer(effect));
+            program.serve(&mut fake);
             program.screen();
             keys(&mut program, &mut fake, path);
             program

@@ -5,10 +5,10 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario};
 use super::{keys, signed_in, start_and_press};
-use crate::effects::Change;
-use crate::model::AssignmentRef;
-use crate::program::Instructor;
-use crate::screens::quiz::QuizScreen;
+use crate::app::effects::Change;
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::quizzes::quiz::screen::QuizScreen;
 
 #[test]
 fn creates_quiz_from_selected_questions() {
@@ -68,7 +68,7 @@ fn imported_questions_match_their_preview() {
 fn open_quiz_results(fake: &mut Fake) -> Harness<Instructor> {
     let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
     let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(fake);
     program
 }
 

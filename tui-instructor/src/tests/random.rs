@@ -6,9 +6,9 @@ use proptest::prelude::*;
 
 use super::fake::{Fake, NOW, Scenario, event};
 use super::signed_in;
-use crate::actions::SCOPES;
-use crate::program::Instructor;
-use crate::screens::home::HomeScreen;
+use crate::app::keys::SCOPES;
+use crate::app::program::Instructor;
+use crate::home::HomeScreen;
 
 /// Returns the keys that are bound on any screen, plus some text and editing keys.
 fn all_keys() -> Vec<String> {
@@ -47,7 +47,7 @@ proptest! {
                 2 => Scenario::Silent,
                 _ => Scenario::Busy,
             };
-            program.settle(|effect| fake.answer(effect));
+            program.serve(&mut fake);
             if then == 3 {
                 program.change(event(lectern_proto::v1::EventKind::Submission));
             }

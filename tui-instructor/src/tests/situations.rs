@@ -5,8 +5,8 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, Scenario, event, rubric};
 use super::{keys, settle_altered, settled, start_and_press};
-use crate::effects::{Change, Effect, Message, Read};
-use crate::program::Instructor;
+use crate::app::effects::{Change, Effect, Message, Read};
+use crate::app::program::Instructor;
 
 /// Strips the numeric suffix from student names, so that several students share a name.
 fn strip_name_suffixes(message: &mut Message) {
@@ -57,7 +57,7 @@ fn filter_matches_usernames_and_ignores_accents() {
         let (mut program, mut fake) = start_and_press(path);
         program.keys("/");
         program.type_text("angstrom 2");
-        program.settle(|effect| fake.answer(effect));
+        program.serve(&mut fake);
         program.assert_shows("Håkan Ångström 2");
         program.assert_hides("Ada Lovelace");
     }

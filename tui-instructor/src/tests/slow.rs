@@ -7,8 +7,8 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, Scenario, person, rubric};
 use super::{keys, settled};
-use crate::effects::{Effect, Message, Read};
-use crate::program::Instructor;
+use crate::app::effects::{Effect, Message, Read};
+use crate::app::program::Instructor;
 
 /// The simulated latency of one call.
 const CALL_MS: i64 = 50;

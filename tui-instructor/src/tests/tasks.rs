@@ -4,9 +4,9 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::Fake;
 use super::{keys, start_and_press};
-use crate::places::QUIZ;
-use crate::program::Instructor;
-use crate::tasks::TASKS;
+use crate::app::places::QUIZ;
+use crate::app::program::Instructor;
+use crate::app::tasks::TASKS;
 
 fn find(query: &str) -> (Harness<Instructor>, Fake) {
     let (mut program, fake) = start_and_press("enter 2 :");

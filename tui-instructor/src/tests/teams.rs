@@ -6,7 +6,7 @@ use lectern_tui_kit::screen::Work;
 
 use super::fake::{Fake, Scenario, person};
 use super::{keys, settled, start_and_press};
-use crate::effects::{Change, Effect, Message};
+use crate::app::effects::{Change, Effect, Message};
 
 #[test]
 fn moves_and_removes_team_member() {

@@ -11,16 +11,16 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{keys, settle_altered, signed_in, start_and_press};
-use crate::effects::{Change, Effect, Message};
-use crate::model::AssignmentRef;
-use crate::program::Instructor;
-use crate::screens::quiz::QuizScreen;
-use crate::screens::rubric::RubricScreen;
+use crate::app::effects::{Change, Effect, Message};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::grading::rubrics::screen::RubricScreen;
+use crate::quizzes::quiz::screen::QuizScreen;
 
 /// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
     let mut program = Harness::new(signed_in(), screen, NOW);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(fake);
     program
 }
 
@@ -282,7 +282,7 @@ fn form_switches_to_editing_if_new_item_already_exists() {
     program.keys("tab tab");
     program.type_text("blaise");
     save_with_conflict(&mut program);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Extension for Blaise Pascal");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -294,7 +294,7 @@ fn form_switches_to_editing_if_new_item_already_exists() {
     program.keys("tab");
     program.type_text("zoe");
     save_with_conflict(&mut program);
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     program.assert_shows("Others also changed Members.");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::SetTeam(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -441,7 +441,7 @@ fn unedited_example_rubric_is_not_saved() {
     let mut program = open(RubricScreen::new(hw()), &mut fake);
     let (editor, text) = open_editor(&mut program);
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
-    program.settle(|effect| fake.answer(effect));
+    program.serve(&mut fake);
     assert!(fake.changes.is_empty());
     program.assert_shows("so no rubric was saved");
 }

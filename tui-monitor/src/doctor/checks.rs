@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lectern_cli::text;
 use lectern_proto::v1::{MaintenanceStatus, MemberStanding, NodeStatus, WorkerKind, WorkerStatus};
+use lectern_text as text;
 
 use super::{Facts, Finding, Level};
 

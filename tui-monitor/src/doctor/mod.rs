@@ -9,9 +9,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_cli::cluster::Cluster;
-use lectern_cli::{Error, Result, Session, text};
 use lectern_client::{ClusterAddress, Code, Trust};
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
 use lectern_tls::{Connector, ProgramTls};
 use serde_json::{Value, json};
 

@@ -2,19 +2,19 @@
 
 mod demo;
 mod findings;
+mod labels;
 mod node;
 mod orders;
 mod overview;
 #[cfg(test)]
 mod tests;
 mod timeline;
-mod words;
 
 use lectern_tui_kit::action::Scope;
 
+pub use labels::non_member_warning;
 pub use orders::show_result;
 pub use overview::Overview;
-pub use words::non_member_warning;
 
 /// The key binding scopes of all screens.
 pub const SCOPES: &[Scope] = &[overview::SCOPE, overview::DEMO_SCOPE, node::SCOPE, findings::SCOPE];

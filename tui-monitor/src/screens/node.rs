@@ -12,8 +12,8 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use super::labels;
 use super::orders::{self, CommandFlow, MEMBERSHIP};
-use super::words;
 use crate::actions::{HOLD, NEXT_NODE, ONE_NODE, PREVIOUS_NODE, SCROLL};
 use crate::effects::{Message, Monitor};
 use crate::members::membership_label;
@@ -118,7 +118,7 @@ impl Screen<Monitor> for NodeScreen {
         let lines = lines(live, &self.key, area.width, &ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), text, canvas);
         if let Some(trips) = trips.filter(|_| chart > 0) {
-            let min_scale = words::MIN_SCALE_ROUND_TRIP_US;
+            let min_scale = labels::MIN_SCALE_ROUND_TRIP_US;
             let graph = Graph { title: "round trip", series: trips, unit: Unit::Microseconds, min_scale };
             graph.view(Rect { y: text.bottom(), height: chart, ..area }, canvas);
         }
@@ -149,7 +149,7 @@ fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'s
     lines.push(Line::default());
     let events =
         live.log.newest_first().filter(|event| event.node.is_some() && event.node == row.number).take(MAX_EVENTS);
-    let events: Vec<Line<'static>> = events.map(|event| words::event(event, ctx)).collect();
+    let events: Vec<Line<'static>> = events.map(|event| labels::event(event, ctx)).collect();
     lines.push(if events.is_empty() {
         Line::styled("No events since the monitor started.", ctx.theme.dim)
     } else {
@@ -177,7 +177,7 @@ fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
     match (&row.problem, row.term) {
         (Some(problem), _) => {
             let seen = match row.answered_at_ms {
-                Some(_) => format!("Last seen: {}", words::answered(row, ctx.now_ms)),
+                Some(_) => format!("Last seen: {}", labels::answered(row, ctx.now_ms)),
                 None => "Not seen since the monitor started".into(),
             };
             let message = format!("{name} is unreachable: {}. {seen}", text::clean(problem));
@@ -204,7 +204,7 @@ fn facts(row: &Row, ctx: &RenderContext) -> Vec<Fact> {
     facts.push(("up for", Line::raw(text::span(status.uptime_seconds))));
     facts.push(("committed", Line::raw(status.commit_index.to_string())));
     facts.push(("applied", Line::raw(status.applied_index.to_string())));
-    facts.push(("behind", words::lag(row.behind.unwrap_or(0), ctx)));
+    facts.push(("behind", labels::lag(row.behind.unwrap_or(0), ctx)));
     facts.push(("log entries", Line::raw(format!("{} to {}", status.first_index, status.last_index))));
     facts.push(("memory", Line::raw(text::size(status.resident_bytes))));
     facts.push(("disk free", disk(status, ctx)));
@@ -213,29 +213,29 @@ fn facts(row: &Row, ctx: &RenderContext) -> Vec<Fact> {
         facts.push(("state size", Line::raw(text::size(status.state_bytes))));
     }
     if let Some(scrub) = &status.scrub {
-        facts.push(("disk check", Line::raw(words::scrub(scrub, ctx.now_ms))));
+        facts.push(("disk check", Line::raw(labels::scrub(scrub, ctx.now_ms))));
     }
     if let Some(purge) = &status.purge {
-        facts.push(("disk purge", Line::raw(words::purge(purge, ctx.now_ms))));
+        facts.push(("disk purge", Line::raw(labels::purge(purge, ctx.now_ms))));
     }
     let measures = [
         ("commit", status.commit_latency_p50_us, status.commit_latency_p99_us),
         ("log sync", status.log_sync_p50_us, status.log_sync_p99_us),
     ];
     for (name, p50, p99) in measures {
-        let latencies = words::percentiles(p50, p99);
+        let latencies = labels::percentiles(p50, p99);
         facts.push((name, latencies.map_or_else(|| Line::styled(ctx.glyphs.dash, ctx.theme.dim), Line::raw)));
     }
     facts.push(("elections", Line::raw(format!("{} started by this node", status.elections_total))));
     let clock = status.clock_offset_seconds.map_or_else(
         || Line::styled("not known", ctx.theme.dim),
         |seconds| {
-            let style = if words::clock_is_off(seconds) { ctx.theme.bad } else { ctx.theme.text };
-            Line::styled(format!("{} from the median", words::clock(seconds)), style)
+            let style = if labels::clock_is_off(seconds) { ctx.theme.bad } else { ctx.theme.text };
+            Line::styled(format!("{} from the median", labels::clock(seconds)), style)
         },
     );
     facts.push(("clock", clock));
-    facts.push(("answered", Line::raw(words::answered(row, ctx.now_ms))));
+    facts.push(("answered", Line::raw(labels::answered(row, ctx.now_ms))));
     facts
 }
 
@@ -280,8 +280,8 @@ fn fact_line((name, value): Fact, ctx: &RenderContext) -> Line<'static> {
 fn transfers(row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
     let snapshots = row.status.iter().filter(|_| row.reachable).flat_map(|status| &status.snapshots);
     let lines = snapshots.flat_map(|transfer| {
-        let saved = words::snapshot_saved(transfer).map(|saved| format!("   {saved}"));
-        [format!("It {}", words::snapshot(transfer))].into_iter().chain(saved)
+        let saved = labels::snapshot_saved(transfer).map(|saved| format!("   {saved}"));
+        [format!("It {}", labels::snapshot(transfer))].into_iter().chain(saved)
     });
     lines.map(|line| Line::styled(line, ctx.theme.info)).collect()
 }

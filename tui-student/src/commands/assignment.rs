@@ -1,6 +1,7 @@
 //! The `assignment list`, `show` and `fetch` subcommands.
 
-use lectern_cli::{Result, Session, assignment, transfer};
+use lectern_cli::coursework::{assignment, transfer};
+use lectern_session::{Result, Session};
 
 use crate::cli::AssignmentCommand;
 

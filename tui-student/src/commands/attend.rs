@@ -1,7 +1,9 @@
 //! The `attend` subcommand, which records the student's attendance using the code that the staff show in class.
 
-use lectern_cli::{Result, Session, attendance, text};
+use lectern_cli::coursework::attendance;
 use lectern_proto::v1;
+use lectern_session::{Result, Session};
+use lectern_text as text;
 use serde_json::json;
 
 pub async fn run(code: String, session: &Session) -> Result<()> {

@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::progress::Spinner;
-use lectern_cli::{Result, Session, check, output};
+use lectern_cli::checks::check;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::progress::Spinner;
+use lectern_session::{Result, Session, output};
 
 use crate::cli::CheckCommand;
 

@@ -3,15 +3,18 @@
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::folder::{self, FolderArgs};
-use lectern_cli::progress::Spinner;
-use lectern_cli::public_tests::{self, ALLOW_SETUP, Run};
-use lectern_cli::remote_tests::{self, RemoteRun};
-use lectern_cli::{Error, Result, Session, assignment, check, guest, output, starter, text};
+use lectern_cli::checks::public_tests::{ALLOW_SETUP, Run};
+use lectern_cli::checks::remote_tests::RemoteRun;
+use lectern_cli::checks::{check, public_tests, remote_tests};
+use lectern_cli::coursework::folder::FolderArgs;
+use lectern_cli::coursework::{assignment, folder, starter};
 use lectern_client::{Code, LocalFile};
 use lectern_diagnosis::{SourceFile, diagnose};
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::progress::Spinner;
+use lectern_session::{Error, Result, Session, guest, output};
+use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::last_run;
@@ -64,7 +67,7 @@ pub async fn run(args: RunArgs, session: &Session) -> Result<()> {
             }
             // The tests can't run on the server or locally. The local error only says that `lectern-runner` isn't
             // installed, so return the server's error, which is more useful to the student.
-            Err(error) if problem.contains(lectern_cli::runner::NOT_INSTALLED) => return Err(error),
+            Err(error) if problem.contains(lectern_cli::checks::runner::NOT_INSTALLED) => return Err(error),
             Err(error) => note(&format!("The tests can't run on the server: {error}."), session),
         }
     }

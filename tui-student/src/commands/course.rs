@@ -1,6 +1,7 @@
 //! The `course` subcommands.
 
-use lectern_cli::{Result, Session, course};
+use lectern_cli::courses::course;
+use lectern_session::{Result, Session};
 
 use crate::cli::CourseCommand;
 

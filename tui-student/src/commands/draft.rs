@@ -1,15 +1,17 @@
 //! The `draft save`, `show` and `list` subcommands.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Result, Session, json, output, pages, text};
+use lectern_cli::json;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session, output, pages};
+use lectern_text as text;
 
 use crate::cli::DraftCommand;
 
 pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
     match command {
         DraftCommand::Save { assignment, file, base } => {
-            let text = lectern_cli::input::read_text(&file)?;
+            let text = lectern_session::input::read_text(&file)?;
             let base = match base {
                 Some(base) => base,
                 None => latest_revision(&assignment, session).await?,
@@ -85,7 +87,7 @@ async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
                 draft.revision.to_string(),
                 text::time(draft.saved_at_ms),
                 text::size(draft.text_bytes),
-                crate::words::saved_by(draft),
+                crate::labels::saved_by(draft),
             ]
         });
         text::table(&["revision", "saved", "size", "by"], rows, "No draft yet.")

@@ -1,9 +1,10 @@
 //! The `extend` subcommands, which ask for an extension.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::section::SectionArg;
-use lectern_cli::{Result, Session, time_request};
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::deadlines::extension_request;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session};
 
 use crate::cli::ExtendCommand;
 
@@ -11,12 +12,12 @@ pub async fn run(command: ExtendCommand, session: &Session) -> Result<()> {
     match command {
         ExtendCommand::Request { assignment, by, reason } => request(assignment, by, reason, session).await,
         ExtendCommand::Withdraw { assignment } => request(assignment, 0, String::new(), session).await,
-        ExtendCommand::List { scope } => time_request::list(&scope, false, &SectionArg::default(), session).await,
+        ExtendCommand::List { scope } => extension_request::list(&scope, false, &SectionArg::default(), session).await,
     }
 }
 
 async fn request(assignment: AssignmentRef, seconds: u32, reason: String, session: &Session) -> Result<()> {
     let AssignmentRef { course, assignment } = assignment;
     let response = session.call(v1::RequestTimeRequest { course, assignment, seconds, reason }).await?;
-    time_request::show(&response.request.unwrap_or_default(), session)
+    extension_request::show(&response.request.unwrap_or_default(), session)
 }

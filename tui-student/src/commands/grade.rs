@@ -1,12 +1,15 @@
 //! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
 
-use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::course_grade::{self, current_grade, final_grade};
-use lectern_cli::{
-    Error, Result, Session, explanation, format, json, late_rule, rubric, source, text, transfer, what_if,
-};
+use lectern_cli::coursework::{source, transfer};
+use lectern_cli::deadlines::late_rule;
+use lectern_cli::grading::course_grade::{current_grade, final_grade};
+use lectern_cli::grading::{course_grade, explanation, rubric, what_if};
+use lectern_cli::json;
 use lectern_client::Code;
 use lectern_proto::v1;
+use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::{Error, Result, Session};
+use lectern_text::{self as text, format};
 use serde_json::json;
 
 use crate::cli::{GradeCommand, WhatIfScoreArg};

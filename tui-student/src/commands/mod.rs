@@ -23,11 +23,12 @@ mod submit;
 mod team;
 mod why;
 
-use lectern_cli::section::SectionArg;
-use lectern_cli::{
-    Error, Result, Session, calendar, home, material, notification, search, shared, ssh, threads, tutor, watch,
-};
-
+use lectern_cli::account;
+use lectern_cli::account::ssh;
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::courses::{calendar, home, material, search, watch};
+use lectern_cli::messages::{notification, threads, tutor};
+use lectern_session::{Error, Result, Session};
 use lectern_tui_kit::guide;
 
 use crate::actions::SCOPES;
@@ -45,7 +46,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
 
 async fn dispatch(command: Command, session: &Session) -> Result<()> {
     match command {
-        Command::Shared(command) => shared::run(command, session).await,
+        Command::Shared(command) => account::run(command, session).await,
         Command::Guide(command) => guide::run::<Cli>(&command, SCOPES),
         Command::Next => home::next(session).await,
         Command::Status => home::status(session).await,
@@ -56,17 +57,17 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Material(command) => material::read(command, session).await,
         Command::Mirror(args) => mirror::run(args, session).await,
         Command::OwnData(args) => own_data::run(args, session).await,
-        Command::Mail(command) => lectern_cli::mail::run(command, session).await,
+        Command::Mail(command) => lectern_cli::account::mail::run(command, session).await,
         Command::Key(command) => ssh::key(command, session).await,
         Command::Assignment(command) => assignment::run(command, session).await,
         Command::Quiz(command) => quiz::run(command, session).await,
         Command::Team(command) => team::run(command, session).await,
         Command::Practice(command) => practice::run(command, session).await,
         Command::Mastery(MasteryCommand::Show { course }) => {
-            lectern_cli::practice::show_mastery(&course, "", session).await
+            lectern_cli::quizzes::practice::show_mastery(&course, "", session).await
         }
         Command::Mastery(MasteryCommand::Style { course, style }) => {
-            lectern_cli::practice::style(&course, style, session).await
+            lectern_cli::quizzes::practice::style(&course, style, session).await
         }
         Command::Draft(command) => draft::run(command, session).await,
         Command::Start(args) => start::run(args, session).await,
@@ -80,7 +81,7 @@ async fn dispatch(command: Command, session: &Session) -> Result<()> {
         Command::Grade(command) => grade::run(command, session).await,
         Command::Regrade(command) => regrade::run(command, session).await,
         Command::Extension(ExtensionCommand::List { scope }) => {
-            lectern_cli::extension::list(&scope, false, &SectionArg::default(), session).await
+            lectern_cli::deadlines::late_work::list(&scope, false, &SectionArg::default(), session).await
         }
         Command::Tutor(args) => tutor::ask(tutor::AskArgs { tutor: true, ..args }, session).await,
         Command::Ask(args) => tutor::ask(args, session).await,

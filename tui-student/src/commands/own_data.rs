@@ -2,10 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
-use lectern_cli::{Result, Session, check, json, pages, practice, quiz, quiz_json, safe_filename, ssh};
+use lectern_cli::account::ssh;
+use lectern_cli::checks::check;
+use lectern_cli::courses::mirror_dir;
+use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
+use lectern_cli::json;
+use lectern_cli::quizzes::{practice, quiz, quiz_json};
+use lectern_files::safe_filename;
 use lectern_proto::v1::{self, own_field};
+use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::{Result, Session, pages};
 use serde_json::{Value, json};
 
 use crate::cli::OwnDataArgs;
@@ -44,7 +50,7 @@ async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<(
     let records = match pages::all(session, |page_token| v1::ListOwnRecordsRequest { page_token }).await {
         Ok(records) => records,
         Err(error) if error.is_unknown_call() => {
-            lectern_cli::output::note(
+            lectern_session::output::note(
                 "The server is too old to list all records about you, so there is no records.json.",
             );
             return Ok(());

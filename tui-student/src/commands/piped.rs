@@ -4,13 +4,15 @@ use std::fs::{self, File};
 use std::io::{self, IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::assignment::{accepted, accepts, accepts_file};
-use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, guest, tar, text, zip_file};
+use lectern_cli::coursework::assignment::{accepted, accepts, accepts_file};
 use lectern_client::LocalFile;
+use lectern_files::scratch::Scratch;
+use lectern_files::{tar, zip_file};
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, guest};
+use lectern_text as text;
 
 /// How error messages refer to the input.
 const INPUT: &str = "standard input";

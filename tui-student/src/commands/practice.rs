@@ -1,8 +1,9 @@
 //! The `practice` subcommands, which fetch and answer practice questions.
 
-use lectern_cli::{Error, Result, Session, practice, quiz};
+use lectern_cli::quizzes::{practice, quiz};
 use lectern_client::Code;
 use lectern_proto::v1;
+use lectern_session::{Error, Result, Session};
 
 use crate::cli::PracticeCommand;
 

@@ -1,9 +1,13 @@
 //! The `quiz` subcommands, which let a student take a quiz from the command line, one answer per command.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, input, json, late_rule, output, quiz, quiz_json, text};
+use lectern_cli::deadlines::late_rule;
+use lectern_cli::json;
+use lectern_cli::quizzes::{quiz, quiz_json};
 use lectern_client::Code;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, input, output};
+use lectern_text as text;
 use serde_json::json;
 
 use crate::cli::QuizCommand;

@@ -1,6 +1,7 @@
 //! The `receipt` subcommands: `list`, `show`, `save`, `verify` and `keys`.
 
-use lectern_cli::{Result, Session, receipt, transfer};
+use lectern_cli::coursework::{receipt, transfer};
+use lectern_session::{Result, Session};
 
 use crate::cli::ReceiptCommand;
 

@@ -1,8 +1,9 @@
 //! The `regrade request` and `regrade list` subcommands.
 
-use lectern_cli::section::SectionArg;
-use lectern_cli::{Result, Session, regrade};
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::grading::regrade;
 use lectern_proto::v1;
+use lectern_session::{Result, Session};
 
 use crate::cli::RegradeCommand;
 

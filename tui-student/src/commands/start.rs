@@ -1,13 +1,15 @@
 //! The `start` subcommand, which creates a working folder with the assignment's starter files.
 
-use lectern_cli::starter::{self, StarterDownloads};
-use lectern_cli::{Result, Session, assignment, text, transfer};
+use lectern_cli::coursework::starter::StarterDownloads;
+use lectern_cli::coursework::{assignment, starter, transfer};
 use lectern_client::Saved;
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::{Result, Session};
+use lectern_text as text;
 use serde_json::json;
 
 use crate::cli::StartArgs;
-use crate::words;
+use crate::labels;
 
 pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
     let found = assignment::get(&args.assignment, session).await?;
@@ -40,7 +42,7 @@ fn starter_files_text(found: &v1::Assignment, saved: usize) -> String {
 }
 
 fn submit_hint(settings: &v1::AssignmentSettings) -> &'static str {
-    let takes = |kind| words::accepts(settings, &[kind]);
+    let takes = |kind| labels::accepts(settings, &[kind]);
     if takes(SubmissionType::Directory) {
         "To submit the folder, run `lectern-student submit` in it."
     } else if takes(SubmissionType::Files) {

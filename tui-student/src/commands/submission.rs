@@ -1,8 +1,10 @@
 //! The `submission` subcommands: `list`, `show`, `fetch`, `read`, `choose` and `withdraw`.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Result, Session, json, submission, transfer};
+use lectern_cli::coursework::{submission, transfer};
+use lectern_cli::json;
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session};
 use serde_json::json;
 
 use crate::cli::SubmissionCommand;

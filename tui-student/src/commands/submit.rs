@@ -4,23 +4,25 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use lectern_cli::args::{AssignmentRef, ForceArg};
-use lectern_cli::scratch::Scratch;
-use lectern_cli::starter::{self, WorkFolder};
-use lectern_cli::{
-    Error, Result, Session, folder, guest, input, json, late_rule, lateness, output, receipt, submission, text,
-    transfer, zip_file,
-};
+use lectern_cli::coursework::starter::WorkFolder;
+use lectern_cli::coursework::{folder, receipt, starter, submission, transfer};
+use lectern_cli::deadlines::{late_rule, lateness};
+use lectern_cli::json;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_client::receipt::SignedReceipt;
 use lectern_client::{Code, Destination, LocalFile, NewSubmission, SubmitOutcome, declare, submit_work_once};
+use lectern_files::scratch::Scratch;
+use lectern_files::zip_file;
 use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::{Error, Result, Session, guest, input, output};
+use lectern_text as text;
 use serde_json::json;
 
 use super::piped::{Content, Piped};
 use super::{check, draft, outbox};
 use crate::cli::SubmitArgs;
-use crate::words;
+use crate::labels;
 
 pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     let (assignment, started) = resolve_assignment(&args)?;
@@ -247,7 +249,7 @@ fn collect(
     session: &Session,
 ) -> Result<CollectedFiles> {
     let settings = details.and_then(|known| known.assignment.as_ref()?.settings.as_ref());
-    let takes = |kind| settings.is_some_and(|settings| words::accepts(settings, &[kind]));
+    let takes = |kind| settings.is_some_and(|settings| labels::accepts(settings, &[kind]));
     if let Some(archive) = single_archive(args)
         && takes(SubmissionType::Directory)
         && !takes(SubmissionType::Files)

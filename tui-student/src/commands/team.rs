@@ -1,7 +1,8 @@
 //! The `team` subcommands, which show, join and leave teams.
 
-use lectern_cli::{Result, Session, team};
+use lectern_cli::courses::team;
 use lectern_proto::v1;
+use lectern_session::{Result, Session};
 use serde_json::json;
 
 use crate::cli::TeamCommand;

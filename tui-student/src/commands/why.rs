@@ -1,10 +1,13 @@
 //! The `test why` subcommand, which explains a failed test.
 
-use lectern_cli::args::AssignmentRef;
-use lectern_cli::{Error, Result, Session, check, output, text, tutor};
+use lectern_cli::checks::check;
+use lectern_cli::messages::tutor;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_diagnosis::{Diagnosis, SourceFile, TestQuestion, diagnose};
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output};
+use lectern_text as text;
 use serde_json::{Value, json};
 
 use super::last_run;

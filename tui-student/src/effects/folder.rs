@@ -3,14 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
-use lectern_cli::args::ForceArg;
-use lectern_cli::public_tests::{self, Run};
-use lectern_cli::remote_tests::RemoteRun;
-use lectern_cli::source::Source;
-use lectern_cli::transfer::{self, Download};
-use lectern_cli::{Error, Result, Session, assignment, folder, starter, submission};
+use lectern_cli::checks::public_tests;
+use lectern_cli::checks::public_tests::Run;
+use lectern_cli::checks::remote_tests::RemoteRun;
+use lectern_cli::coursework::source::Source;
+use lectern_cli::coursework::transfer::Download;
+use lectern_cli::coursework::{assignment, folder, starter, submission, transfer};
 use lectern_client::{LocalFile, read_regular, walk_directory};
 use lectern_proto::v1;
+use lectern_session::args::ForceArg;
+use lectern_session::{Error, Result, Session};
 
 use crate::model::AssignmentRef;
 

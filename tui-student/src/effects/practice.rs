@@ -1,7 +1,7 @@
 //! Effects for practice questions and topic mastery.
 
-use lectern_cli::Session;
 use lectern_proto::v1;
+use lectern_session::Session;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::shared::call_with_key;
 

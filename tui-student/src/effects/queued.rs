@@ -1,8 +1,8 @@
 //! Outbox effects for the full-screen program: listing, sending and deleting queued work.
 
-use lectern_cli::{Error, Session};
 use lectern_client::NewSubmission;
 use lectern_client::outbox::{self as work, Outbox, is_cluster_unavailable};
+use lectern_session::{Error, Session};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::check_auth;

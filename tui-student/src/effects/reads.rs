@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use lectern_cli::practice::sort_weakest_first;
-use lectern_cli::source::Source;
-use lectern_cli::{Error, Session, offline, pages, starter, what_if};
+use lectern_cli::coursework::source::Source;
+use lectern_cli::coursework::{offline, starter};
+use lectern_cli::grading::what_if;
+use lectern_cli::quizzes::practice::sort_weakest_first;
 use lectern_proto::v1;
+use lectern_session::{Error, Session, pages};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
@@ -197,7 +199,7 @@ reads! {
     }
     /// An explanation of the student's score in an assignment, if the server provides one.
     Explanation(place: AssignmentRef) => Option<v1::ScoreExplanation> {
-        lectern_cli::explanation::try_fetch(&place, "", session).await
+        lectern_cli::grading::explanation::try_fetch(&place, "", session).await
     }
     /// The student's regrade requests in a course.
     Regrades(course: String) => Vec<v1::Thread> {
@@ -242,7 +244,7 @@ reads! {
     }
     /// The passage that explains a missed practice question.
     Passage(course: String, query: String, topic: String) => Option<v1::Excerpt> {
-        lectern_cli::practice::find_passage(session, &course, &query, &topic).await
+        lectern_cli::quizzes::practice::find_passage(session, &course, &query, &topic).await
     }
     /// A team set and its teams.
     Teams(course: String, set: String) => Teams {

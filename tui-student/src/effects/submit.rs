@@ -3,13 +3,14 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use lectern_cli::folder::{self, Junk};
-use lectern_cli::{Error, Session, guest, receipt, starter};
+use lectern_cli::coursework::folder::Junk;
+use lectern_cli::coursework::{folder, receipt, starter};
 use lectern_client::outbox::{Outbox, is_cluster_unavailable};
 use lectern_client::{
     Client, Link, LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, submit_work, walk_directory,
 };
 use lectern_proto::v1;
+use lectern_session::{Error, Session, guest};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::check_auth;

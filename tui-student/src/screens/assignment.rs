@@ -1,13 +1,14 @@
 //! The assignment screen, which shows an assignment's instructions and dates, and the student's submissions.
 
 use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_cli::rubric;
+use lectern_cli::grading::rubric;
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, TOP, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::mutation::Mutation;
-use lectern_tui_kit::program::{Change, KitAnswer, concerns};
+use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
@@ -27,6 +28,7 @@ use crate::actions::{
     WRITE,
 };
 use crate::effects::{Effect, Message, Read};
+use crate::labels;
 use crate::model::{AssignmentRef, Attempts, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
@@ -42,7 +44,6 @@ use crate::screens::quiz::QuizScreen;
 use crate::screens::team::TeamSignUp;
 use crate::screens::workbench::Workbench;
 use crate::stale_home::mark_read;
-use crate::words;
 
 /// The maximum number of test result lines shown above the description. The workbench shows them all.
 const MAX_TEST_LINES: usize = 3;
@@ -128,10 +129,10 @@ impl AssignmentScreen {
     /// Rebuilds the description and the list from the loaded data.
     fn rebuild(&mut self) {
         if let Some(settings) = self.settings().cloned() {
-            let takes_files = words::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
-            let hint = match (words::text_not_accepted_message(&settings), takes_files) {
-                (None, true) if lectern_cli::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
-                (Some(_), true) if lectern_cli::guest::is_on() => " To send files: ssh me@HOST submit",
+            let takes_files = labels::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
+            let hint = match (labels::text_not_accepted_message(&settings), takes_files) {
+                (None, true) if lectern_session::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
+                (Some(_), true) if lectern_session::guest::is_on() => " To send files: ssh me@HOST submit",
                 (None, true) => " Press e to write, or f to choose files.",
                 (None, false) => " Press e to write.",
                 (Some(_), true) => " Press f to choose files.",
@@ -209,16 +210,16 @@ impl AssignmentScreen {
     /// If the student can't write text or pick files right now, returns the reason.
     fn submit_disabled_reason(&self, action: &Action, model: &Model) -> Option<String> {
         let settings = self.settings()?;
-        let takes_files = words::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
+        let takes_files = labels::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
         match *action {
-            WRITE => words::text_not_accepted_message(settings),
+            WRITE => labels::text_not_accepted_message(settings),
             PICK_FILES if !takes_files => {
-                Some(format!("This assignment accepts {}, not files.", words::accepted(settings)))
+                Some(format!("This assignment accepts {}, not files.", labels::accepted(settings)))
             }
             PICK_FILES if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
             PICK_FILES => {
                 let mine = self.assignment.value()?.mine?;
-                words::no_attempts_left_message(mine.attempts_used, mine.allowed_attempts)
+                labels::no_attempts_left_message(mine.attempts_used, mine.allowed_attempts)
             }
             _ => None,
         }
@@ -236,22 +237,23 @@ impl AssignmentScreen {
         let settings = assignment.settings.clone().unwrap_or_default();
         let max_lines = header::max_lines_per_group(area);
         let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).into_iter().take(max_lines);
-        let points = Span::styled(lectern_cli::text::with_points(settings.points_possible), theme.dim);
+        let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
             lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
-        lines.extend(lay_out(words::dates(assignment, ctx)));
-        if let Some(cost) = words::late_penalty(assignment) {
+        lines.extend(lay_out(labels::dates(assignment, ctx)));
+        if let Some(cost) = labels::late_penalty(assignment) {
             lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
         }
         if let Some(admission) = &assignment.admission {
             let (label, style) = (
-                lectern_cli::course_grade::admission(admission),
+                lectern_cli::grading::course_grade::admission(admission),
                 if admission.admitted { theme.dim } else { theme.warn },
             );
             lines.extend(text::wrapped(&label, area.width, style).take(max_lines));
         }
-        for notice in
-            lectern_cli::late_rule::retake_notice(assignment).into_iter().chain(more_time::request_status(assignment))
+        for notice in lectern_cli::deadlines::late_rule::retake_notice(assignment)
+            .into_iter()
+            .chain(more_time::request_status(assignment))
         {
             lines.extend(text::wrapped(&notice, area.width, theme.info).take(max_lines));
         }
@@ -264,7 +266,7 @@ impl AssignmentScreen {
         }
         if !assignment.team_set.is_empty() {
             let team_line = match &assignment.team {
-                Some(team) => format!("{}: {}", team.name, lectern_cli::team::members(team)),
+                Some(team) => format!("{}: {}", team.name, lectern_cli::courses::team::members(team)),
                 None => format!("This is team work ({}). Press M to join a team.", assignment.team_set),
             };
             lines.push(Line::styled(text::clean(&team_line), theme.info));
@@ -288,16 +290,16 @@ impl AssignmentScreen {
             Span::styled("being submitted", theme.info)
         } else {
             // Leave the test results out of the status, because the header shows them on a separate line.
-            let is_failing = mine.tests.as_ref().is_some_and(lectern_cli::check::is_failing);
+            let is_failing = mine.tests.as_ref().is_some_and(lectern_cli::checks::check::is_failing);
             let mine = Some(v1::MySubmissionState { tests: None, ..mine });
-            let status = words::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
+            let status = labels::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
             if is_failing { status.style(theme.warn) } else { status }
         };
         let used = match mine.allowed_attempts {
             0 => text::count(mine.attempts_used, "attempt"),
             allowed => format!("{} of {}", mine.attempts_used, text::count(allowed, "attempt")),
         };
-        let takes = format!("accepts {}", words::accepted(settings));
+        let takes = format!("accepts {}", labels::accepted(settings));
         vec![state, Span::styled(used, theme.dim), Span::styled(takes, theme.dim)]
     }
 
@@ -312,7 +314,7 @@ impl AssignmentScreen {
         let inner = if framed { canvas.numbered_pane(area, 1, "What to do", !self.list_focused) } else { area };
         if self.description.is_empty() {
             let hidden = self.assignment.value().is_some_and(|it| it.content_hidden);
-            let message = if hidden { words::DESCRIPTION_HIDDEN } else { "There is no description." };
+            let message = if hidden { labels::DESCRIPTION_HIDDEN } else { "There is no description." };
             canvas.line(inner, Line::styled(message, canvas.ctx.theme.dim));
         } else {
             self.description.view(inner, canvas, !self.list_focused);
@@ -379,7 +381,7 @@ impl Screen<Student> for AssignmentScreen {
                 Some("This assignment has no automatic tests.".into())
             }
             START => {
-                self.assignment.value().map_or(Some("The assignment is not loaded.".into()), words::no_folder_message)
+                self.assignment.value().map_or(Some("The assignment is not loaded.".into()), labels::no_folder_message)
             }
             _ if panel_index(action).is_some_and(|index| index > 1) => Some("There is no such panel.".into()),
             TEAM if self.team_set().is_empty() => Some("This assignment has no teams.".into()),
@@ -495,7 +497,7 @@ impl Screen<Student> for AssignmentScreen {
                     && let Some(assignment) = self.assignment.value()
                 {
                     cx.model.update_assignment(&self.assignment_ref, assignment);
-                    if lectern_cli::quiz::is_quiz(assignment) {
+                    if lectern_cli::quizzes::quiz::is_quiz(assignment) {
                         // Quizzes have their own screen.
                         return cx.replace(QuizScreen::new(self.assignment_ref.clone()));
                     }
@@ -505,7 +507,7 @@ impl Screen<Student> for AssignmentScreen {
                 }
             }
             Message::SavedAssignment(saved)
-                if self.assignment.value().is_none() && !lectern_cli::quiz::is_quiz(&saved) =>
+                if self.assignment.value().is_none() && !lectern_cli::quizzes::quiz::is_quiz(&saved) =>
             {
                 cx.model.update_assignment(&self.assignment_ref, &saved);
                 self.assignment.put(*saved);
@@ -528,7 +530,7 @@ impl Screen<Student> for AssignmentScreen {
             },
             Message::Chosen(answer) => match self.choice.finish(request, answer) {
                 Some(counted) => {
-                    cx.toast(Tone::Good, lectern_cli::submission::explain_counted_attempt(&counted, "you"));
+                    cx.toast(Tone::Good, lectern_cli::coursework::submission::explain_counted_attempt(&counted, "you"));
                     self.load(cx);
                 }
                 None => {
@@ -578,14 +580,14 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     /// The editor and the review before submitting show this assignment's dates and attempts.
-    fn needs_while_hidden(&self, change: &Change, model: &Model) -> bool {
+    fn needs_while_hidden(&self, change: &WatchItem, model: &Model) -> bool {
         use v1::EventKind::{Assignment, ExtensionRequest, Grade, Grading, Submission, Team};
         let is_this = |id: &str| model.assignment(&self.assignment_ref).is_none_or(|it| it.assignment_id == id);
-        matches!(change, Change::Event(event) if event.kind() == Grade && is_this(&event.id))
+        matches!(change, WatchItem::Event(event) if event.kind() == Grade && is_this(&event.id))
             || concerns(change, None, &[Assignment, ExtensionRequest, Grading, Submission, Team])
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if concerns(change, None, EVENTS) {
             self.load(cx);
         }
@@ -594,7 +596,7 @@ impl Screen<Student> for AssignmentScreen {
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
         let assignment = self.assignment.value()?;
         let mine = assignment.mine.unwrap_or_default();
-        let dates = [words::effective_due_date(assignment), mine.unlock_at_ms].into_iter().flatten();
+        let dates = [labels::effective_due_date(assignment), mine.unlock_at_ms].into_iter().flatten();
         dates.map(|at| text::relative_time_changes_at(at, now_ms)).min()
     }
 
@@ -602,7 +604,7 @@ impl Screen<Student> for AssignmentScreen {
         let area = self.saver.view(area, canvas);
         let Some(area) = placeholders::draw_load_state(self.assignment.remote(), "the assignment", area, canvas) else {
             // The assignment hasn't loaded, but the student can still write a draft offline.
-            let hint = if lectern_cli::guest::is_on() {
+            let hint = if lectern_session::guest::is_on() {
                 ""
             } else {
                 "Press e to write your draft. It is saved on this machine."
@@ -647,11 +649,11 @@ fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
             Span::styled(if *counts { format!("{label}, counts") } else { label.into() }, style)
         }
         Item::Grade(score, possible) => {
-            Span::styled(words::format_score(*score, *possible), words::score_style(*score, *possible, None, ctx))
+            Span::styled(labels::format_score(*score, *possible), labels::score_style(*score, *possible, None, ctx))
         }
         Item::Check(check) => match &check.report {
-            Some(report) => Span::raw(lectern_cli::check::score(report)),
-            None if lectern_cli::check::is_pending(check) => Span::styled("under way", theme.info),
+            Some(report) => Span::raw(lectern_cli::checks::check::score(report)),
+            None if lectern_cli::checks::check::is_pending(check) => Span::styled("under way", theme.info),
             None => Span::styled("no result", theme.dim),
         },
         Item::Pledge(_) => Span::styled("NOT submitted", theme.warn),
@@ -679,12 +681,12 @@ fn timestamp_ms(item: &Item) -> Option<i64> {
 fn digest(item: &Item) -> String {
     match item {
         Item::Attempt { submission, .. } if !submission.text_digest.is_empty() => {
-            words::short_digest(&submission.text_digest)
+            labels::short_digest(&submission.text_digest)
         }
         Item::Attempt { submission, .. } => {
-            submission.files.first().map(|file| words::short_digest(&file.digest)).unwrap_or_default()
+            submission.files.first().map(|file| labels::short_digest(&file.digest)).unwrap_or_default()
         }
-        Item::Attachment(file) => words::short_digest(&file.digest),
+        Item::Attachment(file) => labels::short_digest(&file.digest),
         Item::Grade(..) | Item::Check(_) | Item::Pledge(_) | Item::Request(_) => String::new(),
     }
 }

@@ -15,11 +15,11 @@ use ratatui::text::Line;
 
 use crate::actions::ASSIGNMENTS_SCOPE;
 use crate::effects::{Effect, Message, Read};
+use crate::labels;
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::quiz::QuizScreen;
-use crate::words;
 
 /// Lists the assignments of a course.
 pub struct Assignments {
@@ -60,7 +60,7 @@ impl Listing<Student> for Assignments {
     fn list(&self) -> List<v1::Assignment> {
         let by_date = |all: &Vec<v1::Assignment>| {
             let mut all = all.clone();
-            all.sort_by_key(|assignment| words::due_or_closing_date(assignment).unwrap_or(i64::MAX));
+            all.sort_by_key(|assignment| labels::due_or_closing_date(assignment).unwrap_or(i64::MAX));
             all
         };
         List::with_rows(table(), "the assignments", by_date)
@@ -91,7 +91,7 @@ impl Listing<Student> for Assignments {
     fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_, Student>) -> bool {
         let Some(assignment) = rows.selected().filter(|_| *action == OPEN) else { return false };
         let assignment_ref = AssignmentRef::new(&self.course, &assignment.slug);
-        if lectern_cli::quiz::is_quiz(assignment) {
+        if lectern_cli::quizzes::quiz::is_quiz(assignment) {
             cx.push(QuizScreen::new(assignment_ref));
         } else {
             cx.push(AssignmentScreen::new(assignment_ref));
@@ -109,30 +109,30 @@ impl Listing<Student> for Assignments {
 
     fn preview(&self, it: &v1::Assignment, _model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
         let settings = it.settings.clone().unwrap_or_default();
-        let points = lectern_cli::text::with_points(settings.points_possible);
-        let accepts = format!("accepts {}", words::accepted(&settings));
+        let points = lectern_text::with_points(settings.points_possible);
+        let accepts = format!("accepts {}", labels::accepted(&settings));
         let mut lines =
-            ctx.facts([Line::raw(points), Line::raw(accepts), words::assignment_status(it, ctx).into()], width);
-        lines.extend(ctx.facts(words::dates(it, ctx), width));
+            ctx.facts([Line::raw(points), Line::raw(accepts), labels::assignment_status(it, ctx).into()], width);
+        lines.extend(ctx.facts(labels::dates(it, ctx), width));
         lines.push(Line::default());
         if it.content_hidden {
-            lines.extend(text::wrapped(words::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
+            lines.extend(text::wrapped(labels::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
         }
         lines.extend(markdown::lines(&settings.description, width, ctx));
         Some(Preview { title: settings.title, lines })
     }
 
     fn wakes_at(&self, rows: &List<v1::Assignment>, now_ms: i64) -> Option<i64> {
-        let dates = rows.table().rows().iter().filter_map(words::due_or_closing_date);
+        let dates = rows.table().rows().iter().filter_map(labels::due_or_closing_date);
         dates.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
 }
 
 fn table() -> Table<v1::Assignment> {
     let due = |assignment: &v1::Assignment, ctx: &RenderContext| {
-        let done = assignment.mine.as_ref().is_some_and(words::is_done);
-        let due = words::due_or_closing_date(assignment);
-        Line::styled(words::short_due(due, ctx), words::due_style(due, done, ctx))
+        let done = assignment.mine.as_ref().is_some_and(labels::is_done);
+        let due = labels::due_or_closing_date(assignment);
+        Line::styled(labels::short_due(due, ctx), labels::due_style(due, done, ctx))
     };
     let title = |assignment: &v1::Assignment, _: &RenderContext| {
         Line::raw(assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default())
@@ -143,10 +143,10 @@ fn table() -> Table<v1::Assignment> {
             .drop_order(3)
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
         Column::new("due", Width::Fixed(10), due).right().drop_order(2).sorted_by(|a, b| {
-            words::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&words::due_or_closing_date(b).unwrap_or(i64::MAX))
+            labels::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&labels::due_or_closing_date(b).unwrap_or(i64::MAX))
         }),
         Column::new("state", Width::Fixed(16), |assignment: &v1::Assignment, ctx| {
-            Line::from(words::assignment_status(assignment, ctx))
+            Line::from(labels::assignment_status(assignment, ctx))
         }),
     ];
     Table::new(columns, |assignment| assignment.slug.clone(), "This course has no assignments yet.")

@@ -1,27 +1,26 @@
 //! The attempt screen, which shows an attempt's submission time, contents and digests. Its files can be read,
 //! saved or opened.
 
-use lectern_cli::source::Source;
+use lectern_cli::coursework::source::Source;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, KitWork, Screen, Tone};
-use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::{placeholders, shared, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{ATTEMPT_SCOPE, COPY, SAVE_RECEIPT};
 use crate::effects::{Effect, Message};
+use crate::labels;
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::source::{Document, SourceScreen};
-use crate::words;
 
 /// A row in the attempt's contents: its text or one of its files.
 #[derive(Clone, Debug)]
@@ -72,11 +71,11 @@ impl Attempt {
             [
                 Span::styled(format!("Attempt {}", submission.attempt), theme.title),
                 Span::raw(ctx.time(submission.submitted_at_ms)),
-                words::timeliness(submission, ctx),
+                labels::timeliness(submission, ctx),
             ],
             width,
         );
-        if let Some(note) = lectern_cli::submission::staff_note(submission) {
+        if let Some(note) = lectern_cli::coursework::submission::staff_note(submission) {
             lines.extend(text::wrapped(&note, width, theme.info));
         }
         if !submission.comment.is_empty() {
@@ -84,7 +83,7 @@ impl Attempt {
             lines.extend(text::wrapped(&note, width, theme.text));
         }
         for document in Document::all(submission).iter().filter(|document| document.comment_count() > 0) {
-            let count = lectern_cli::text::count(document.comment_count(), "comment", "comments");
+            let count = lectern_text::count(document.comment_count(), "comment", "comments");
             lines.push(Line::styled(format!("{} has {count}.", document.name()), theme.info));
         }
         lines.push(Line::default());
@@ -99,16 +98,13 @@ pub fn clipboard_text(submission: &v1::Submission) -> String {
         submission.course_slug,
         submission.assignment_slug,
         submission.attempt,
-        lectern_cli::format::rfc3339(submission.submitted_at_ms)
+        lectern_text::format::rfc3339(submission.submitted_at_ms)
     )];
     if !submission.text_digest.is_empty() {
-        lines.push(format!("{}  text", lectern_cli::text::hex(&submission.text_digest)));
+        lines.push(format!("{}  text", lectern_text::hex(&submission.text_digest)));
     }
     lines.extend(
-        submission
-            .files
-            .iter()
-            .map(|file| format!("{}  {}", lectern_cli::text::hex(&file.digest), text::clean(&file.name))),
+        submission.files.iter().map(|file| format!("{}  {}", lectern_text::hex(&file.digest), text::clean(&file.name))),
     );
     lines.join("\n")
 }
@@ -207,7 +203,7 @@ fn table() -> Table<Item> {
                 Item::Text { digest, .. } => digest,
                 Item::File(file) => &file.digest,
             };
-            Line::raw(lectern_cli::text::hex(digest))
+            Line::raw(lectern_text::hex(digest))
         }),
     ];
     Table::new(columns, name, "This attempt is empty.")

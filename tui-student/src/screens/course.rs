@@ -3,9 +3,10 @@
 use std::cell::Cell;
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
+use lectern_client::WatchItem;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::program::{Change, KitAnswer};
+use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen, Unsaved};
@@ -197,7 +198,7 @@ impl Screen<Student> for Course {
         self.each_tab(|tab| tab.confirmed(request, cx));
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         // The other tabs reload when they are selected.
         self.with_tab(|tab| tab.changed(change, cx));
     }

@@ -1,11 +1,11 @@
 //! The screen that explains the student's course grade.
 
 use crossterm::event::MouseEvent;
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::placeholders;
-use lectern_tui_kit::program::Change;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen};
@@ -70,7 +70,7 @@ impl Screen<Student> for CourseGradeScreen {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if affects_grades(change) {
             self.load(cx);
         }

@@ -14,10 +14,10 @@ use ratatui::layout::Rect;
 
 use crate::actions::{CONFIRM_DIRECTORY, CONFIRM_FILES, FILES_SCOPE};
 use crate::effects::Message;
+use crate::labels;
 use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
 use crate::screens::submit::SubmitScreen;
-use crate::words;
 
 /// The next step after the user has chosen files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,8 +93,8 @@ impl Screen<Student> for FilesScreen {
             }
             CONFIRM_DIRECTORY => {
                 let settings = model.assignment(&self.assignment_ref)?.settings.as_ref()?;
-                let refuses = !words::accepts(settings, &[v1::SubmissionType::Directory]);
-                refuses.then(|| format!("This assignment accepts {}, not a directory.", words::accepted(settings)))
+                let refuses = !labels::accepts(settings, &[v1::SubmissionType::Directory]);
+                refuses.then(|| format!("This assignment accepts {}, not a directory.", labels::accepted(settings)))
             }
             MARK if self.picker.is_dir_selected() => Some(match self.disabled(&CONFIRM_DIRECTORY, model) {
                 None => "Only files can be selected. Press D to submit a directory.".into(),

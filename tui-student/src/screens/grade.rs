@@ -3,38 +3,37 @@
 use std::cell::RefCell;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_cli::format::regrade_state;
-use lectern_cli::{explanation, rubric};
+use lectern_cli::grading::{explanation, rubric};
+use lectern_client::WatchItem;
 use lectern_proto::v1;
+use lectern_text::format::regrade_state;
 use lectern_tui_kit::action::{Action, FIND, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, Scope, panel_index};
 use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::{self, Change, KitAnswer};
+use lectern_tui_kit::program::{self, KitAnswer};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
-use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::{placeholders, shared, text};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{GRADE_SCOPE, NEXT_COMMENT, NEXT_FILE, NEXT_PANEL, PREVIOUS_COMMENT, REGRADE, TO_ASSIGNMENT};
 use crate::effects::{Effect, Message, Read};
+use crate::labels;
 use crate::model::{AssignmentRef, Attempts, Grades, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
-use crate::screens::grades;
-use crate::screens::header;
 use crate::screens::layout::{has_two_columns, split_at, stack, table_height};
 use crate::screens::source::{Document, SourceView};
+use crate::screens::{grades, header};
 use crate::stale_home::mark_read;
-use crate::words;
 
 /// A panel of the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,7 +101,10 @@ impl GradeScreen {
     fn load_grades(&mut self, cx: &mut Cx<'_, Student>) {
         self.grades.load(
             cx,
-            Effect::Read(Read::Grades(self.assignment_ref.course.clone(), lectern_cli::what_if::Scores::new())),
+            Effect::Read(Read::Grades(
+                self.assignment_ref.course.clone(),
+                lectern_cli::grading::what_if::Scores::new(),
+            )),
         );
     }
 
@@ -273,14 +275,14 @@ impl GradeScreen {
         let theme = ctx.theme;
         let mut lines = vec![Line::styled(text::clean(&row.title), theme.title)];
         let Some(grade) = &row.grade else {
-            lines.push(Line::from(vec![words::grade_status(row, ctx), Span::raw(", no grade yet")]));
+            lines.push(Line::from(vec![labels::grade_status(row, ctx), Span::raw(", no grade yet")]));
             return lines;
         };
         let possible = row.points_possible;
         lines.push(Line::from(vec![
-            Span::styled(words::format_score(grade.score, possible), theme.title),
+            Span::styled(labels::format_score(grade.score, possible), theme.title),
             Span::raw("  "),
-            words::grade_status(row, ctx),
+            labels::grade_status(row, ctx),
         ]));
         if let Some(sentences) = explanation::of_grade(grade, self.explanation.value().and_then(Option::as_ref)) {
             lines.extend(text::wrapped(&sentences, area.width, Style::default()));
@@ -440,7 +442,7 @@ impl Screen<Student> for GradeScreen {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if grades::affects_grades(change)
             || program::concerns(change, None, &[v1::EventKind::Thread, v1::EventKind::ReadState])
         {

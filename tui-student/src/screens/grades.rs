@@ -2,29 +2,31 @@
 
 use std::collections::BTreeMap;
 
-use lectern_cli::{course_grade, format, late_rule, what_if};
+use lectern_cli::deadlines::late_rule;
+use lectern_cli::grading::{course_grade, what_if};
+use lectern_client::WatchItem;
 use lectern_grading::Percent;
 use lectern_proto::v1;
+use lectern_text::format;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
-use lectern_tui_kit::program::{self, Change};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
-use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::{program, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
 use crate::effects::{Effect, Message, Read};
+use crate::labels;
 use crate::model::{AssignmentRef, Grades, Model};
 use crate::program::Student;
 use crate::screens::course_grade::CourseGradeScreen;
 use crate::screens::grade::GradeScreen;
-use crate::words;
 
 /// Lists the student's grades in a course, and lets them try what-if scores.
 pub struct GradesTab {
@@ -37,7 +39,7 @@ pub struct GradesTab {
 }
 
 /// Returns true if `change` may affect the student's grades.
-pub fn affects_grades(change: &Change) -> bool {
+pub fn affects_grades(change: &WatchItem) -> bool {
     use v1::EventKind::{Assignment, Course, Grade, Grading, Submission};
     program::concerns(change, None, &[Assignment, Course, Grade, Grading, Submission])
 }
@@ -192,7 +194,7 @@ impl Screen<Student> for GradesTab {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if affects_grades(change) {
             self.load(cx);
         }
@@ -236,7 +238,7 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
     if (total.current_score, total.current_possible) == (0, 0) {
         return vec![Line::from(vec![name, Span::styled("nothing graded yet", theme.dim)])];
     }
-    let score = Span::raw(words::format_score(total.current_score, total.current_possible));
+    let score = Span::raw(labels::format_score(total.current_score, total.current_possible));
     let percent = Percent::of(total.current_score, total.current_possible).map(|percent| percent.0);
     vec![Line::from(vec![name, score]), Line::styled(format::percent(percent), theme.dim)]
 }
@@ -247,7 +249,7 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &Render
 fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
     let theme = ctx.theme;
     if lectern_grading::contract::is_set_by_hand(total) {
-        let grade = lectern_cli::text::final_grade(total);
+        let grade = lectern_cli::grading::course_grade::final_grade(total);
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     if !total.problem.is_empty() {
@@ -270,7 +272,7 @@ fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: 
 fn table() -> Table<v1::MyGrade> {
     let score = |row: &v1::MyGrade, ctx: &RenderContext| {
         if let Some(grade) = &row.grade {
-            return Line::raw(words::format_score(grade.score, row.points_possible));
+            return Line::raw(labels::format_score(grade.score, row.points_possible));
         }
         let label = format!("{} / {}", ctx.glyphs.dash, text::points(row.points_possible));
         Line::styled(label, ctx.theme.dim)
@@ -279,7 +281,7 @@ fn table() -> Table<v1::MyGrade> {
         let Some(grade) = row.grade.as_ref().filter(|_| row.points_possible > 0 && !ctx.plain) else {
             return Line::default();
         };
-        let style = words::score_style(grade.score, row.points_possible, None, ctx);
+        let style = labels::score_style(grade.score, row.points_possible, None, ctx);
         Line::from(ctx.meter(grade.score, row.points_possible, 10, style).to_vec())
     };
     let columns = vec![
@@ -288,7 +290,7 @@ fn table() -> Table<v1::MyGrade> {
             .drop_order(2),
         Column::new("", Width::Fixed(10), bar).drop_order(3),
         Column::new("score", Width::Fixed(11), score).right(),
-        Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, ctx| Line::from(words::grade_status(row, ctx)))
+        Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, ctx| Line::from(labels::grade_status(row, ctx)))
             .drop_order(1),
     ];
     Table::new(columns, |row: &v1::MyGrade| row.assignment_slug.clone(), "This course has no assignments yet.")

@@ -82,7 +82,7 @@ fn table() -> Table<v1::DraftRevision> {
         Column::new("version", Width::Fixed(7), |it: &v1::DraftRevision, _| Line::raw(it.revision.to_string())).right(),
         Column::new("saved", Width::Fixed(17), |it: &v1::DraftRevision, ctx| Line::raw(ctx.time(it.saved_at_ms))),
         Column::new("size", Width::Fixed(9), |it: &v1::DraftRevision, _| Line::raw(text::size(it.text_bytes))).right(),
-        Column::new("by", Width::Fill(1), |it: &v1::DraftRevision, _| Line::raw(crate::words::saved_by(it))),
+        Column::new("by", Width::Fill(1), |it: &v1::DraftRevision, _| Line::raw(crate::labels::saved_by(it))),
     ];
     Table::new(columns, |it: &v1::DraftRevision| it.revision.to_string(), "No version is saved yet.")
 }

@@ -1,9 +1,10 @@
 //! The form that asks for an extension.
 
 use jiff::Span;
-use lectern_cli::{dates, late_rule, time_request};
+use lectern_cli::deadlines::{extension_request, late_rule};
 use lectern_grading::late_text::{parse_duration, parse_length};
 use lectern_proto::v1;
+use lectern_text::dates;
 use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::remote::RequestId;
@@ -88,7 +89,7 @@ pub fn request_status(assignment: &v1::Assignment) -> Option<String> {
         v1::TimeRequestState::Granted => !request.answer.is_empty(),
         state => state != v1::TimeRequestState::Withdrawn,
     };
-    is_news.then(|| time_request::describe(request))
+    is_news.then(|| extension_request::describe(request))
 }
 
 fn is_pending(assignment: &v1::Assignment) -> bool {
@@ -143,7 +144,7 @@ impl Screen<Student> for MoreTimeScreen {
         {
             self.form.mark_saved();
             cx.pop();
-            cx.toast(Tone::Good, time_request::describe(&made));
+            cx.toast(Tone::Good, extension_request::describe(&made));
         }
     }
 

@@ -8,8 +8,8 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, BorderType, Padding};
 
+use crate::labels;
 use crate::screens::header;
-use crate::words;
 
 /// The width of the receipt in columns, including its frame.
 const WIDTH: u16 = 62;
@@ -60,7 +60,7 @@ fn lines(submission: &v1::Submission, signed: bool, width: u16, ctx: &RenderCont
     let assignment_ref =
         format!("{}/{}", text::clean(&submission.course_slug), text::clean(&submission.assignment_slug));
     let heading = format!("{assignment_ref} {} attempt {}", glyphs.separator, submission.attempt);
-    let timely = words::timeliness(submission, ctx);
+    let timely = labels::timeliness(submission, ctx);
     let mark = if submission.late { String::new() } else { format!("{} ", glyphs.done) };
     let timely = Span::styled(format!("{mark}{}", timely.content.to_uppercase()), timely.style);
     let mut lines = vec![
@@ -94,6 +94,6 @@ fn justify(left: Span<'static>, right: Span<'static>, width: u16) -> Line<'stati
 
 /// Formats the start of a digest as groups of hex digits: `f0ec 294b 3732 9084 …`.
 fn digest_prefix(digest: &[u8], ctx: &RenderContext) -> String {
-    let groups: Vec<String> = digest.chunks(2).take(DIGEST_PREFIX_BYTES / 2).map(lectern_cli::text::hex).collect();
+    let groups: Vec<String> = digest.chunks(2).take(DIGEST_PREFIX_BYTES / 2).map(lectern_text::hex).collect();
     format!("{} {}", groups.join(" "), ctx.glyphs.ellipsis)
 }

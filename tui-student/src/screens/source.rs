@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::SystemTime;
 
 use crossterm::event::MouseEvent;
-use lectern_cli::source::{Source, comments_on};
+use lectern_cli::coursework::source::{Source, comments_on};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::remote::{Remote, RequestId};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use crossterm::event::KeyEvent;
-use lectern_cli::folder::{Junk, describe_junk, is_junk};
+use lectern_cli::coursework::folder::{Junk, describe_junk, is_junk};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, Scope};
 use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
@@ -19,11 +19,11 @@ use crate::actions::{ADD_DRAFT, ADD_FILES, COPY, DONE, NOTE, RECEIPT_SCOPE, SUBM
 use crate::effects::{
     AcceptedAttempt, Effect, Message, PickedFile, PickedFiles, Progress, SubmitRequest, SubmitResult,
 };
+use crate::labels;
 use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
 use crate::screens::files::{AfterPick, FilesScreen};
 use crate::screens::{attempt, receipt};
-use crate::words;
 
 /// Shown when the student resubmits before the due date.
 const RESUBMIT_NOTICE: &str = "This one will count. Earlier attempts are kept.";
@@ -134,11 +134,11 @@ impl SubmitScreen {
             (false, false) => Some(("files", [v1::SubmissionType::Files, v1::SubmissionType::Files])),
         };
         if let Some((label, kinds)) = kinds
-            && !words::accepts(settings, &kinds)
+            && !labels::accepts(settings, &kinds)
         {
-            return Some(format!("This assignment accepts {}, not {label}.", words::accepted(settings)));
+            return Some(format!("This assignment accepts {}, not {label}.", labels::accepted(settings)));
         }
-        if let Some(why) = words::text_not_accepted_message(settings).filter(|_| !self.text.is_empty()) {
+        if let Some(why) = labels::text_not_accepted_message(settings).filter(|_| !self.text.is_empty()) {
             return Some(why);
         }
         self.files().find_map(|file| file_validation_error(file, settings))
@@ -146,14 +146,14 @@ impl SubmitScreen {
 
     fn confirm_submit(&mut self, cx: &mut Cx<'_, Student>) {
         let known = cx.model.assignment(&self.assignment_ref);
-        if let Some(why) = known.and_then(|assignment| words::cannot_submit_message(assignment, cx.now_ms)) {
+        if let Some(why) = known.and_then(|assignment| labels::cannot_submit_message(assignment, cx.now_ms)) {
             return cx.toast(Tone::Bad, why);
         }
         // If the assignment isn't loaded, we can't tell whether this attempt is late. An earlier attempt may count
         // instead of a late one, so don't promise that this attempt will count.
         let fallback = || "Earlier attempts are kept.".into();
         let notice = known.map_or_else(fallback, |assignment| consequence(assignment, cx.now_ms));
-        let retake = known.and_then(lectern_cli::late_rule::retake_notice).map(|cost| format!(" {cost}"));
+        let retake = known.and_then(lectern_cli::deadlines::late_rule::retake_notice).map(|cost| format!(" {cost}"));
         let consequence = format!("Your work: {}. {notice}{}", self.summary(), retake.unwrap_or_default());
         self.submit_prompt = cx.confirm(Confirm {
             question: format!("Submit {}?", self.assignment_ref),
@@ -244,8 +244,8 @@ impl SubmitScreen {
         let (ctx, theme) = (canvas.ctx, canvas.ctx.theme);
         let label = |name: &str| Span::styled(text::pad(name, 8, ""), theme.dim);
         let mut lines = vec![Line::styled(format!("Your submission to {}", self.assignment_ref), theme.title)];
-        if let Some(due) = model.assignment(&self.assignment_ref).and_then(words::effective_due_date) {
-            let style = words::due_style(Some(due), false, ctx);
+        if let Some(due) = model.assignment(&self.assignment_ref).and_then(labels::effective_due_date) {
+            let style = labels::due_style(Some(due), false, ctx);
             lines.push(Line::from(vec![label("due"), Span::styled(ctx.relative_time(due), style)]));
         }
         if let Some(warning) = &self.test_warning {
@@ -373,7 +373,7 @@ impl SubmitScreen {
                 (below, receipt_notes(stored, below.width, canvas))
             }
             SubmitResult::LateWorkRequest => {
-                let message = format!("NOT submitted: {}", words::KEPT_AS_REQUEST);
+                let message = format!("NOT submitted: {}", labels::KEPT_AS_REQUEST);
                 (area, text::wrapped(&message, area.width, canvas.ctx.theme.warn).collect())
             }
         };
@@ -383,7 +383,7 @@ impl SubmitScreen {
 
 /// Returns an error message if the assignment won't accept `file`, because of its extension or its size.
 fn file_validation_error(file: &PickedFile, settings: &v1::AssignmentSettings) -> Option<String> {
-    if !words::accepts_file(&file.name, settings) {
+    if !labels::accepts_file(&file.name, settings) {
         let allowed = settings.allowed_extensions.join(", ");
         return Some(format!("This assignment accepts only {allowed} files, not {}.", file.name));
     }
@@ -400,26 +400,26 @@ fn consequence(assignment: &v1::Assignment, now_ms: i64) -> String {
     if mine.resubmission_needs_staff {
         return "Your grade is posted. This attempt will count only if the staff choose it.".into();
     }
-    if words::effective_due_date(assignment).is_none_or(|due| due >= now_ms) {
+    if labels::effective_due_date(assignment).is_none_or(|due| due >= now_ms) {
         let (used, allowed) = (mine.attempts_used, mine.allowed_attempts);
         let counted = || (allowed > 0).then(|| format!("This is attempt {} of {allowed}.", used + 1));
-        let last = words::last_attempt_warning(used, allowed).or_else(counted);
+        let last = labels::last_attempt_warning(used, allowed).or_else(counted);
         return match mine.attempts_used {
             0 => last.unwrap_or_else(|| "You can submit again until it closes.".into()),
             _ => last.map_or_else(|| RESUBMIT_NOTICE.into(), |last| format!("{last} {RESUBMIT_NOTICE}")),
         };
     }
-    if lectern_cli::late_rule::keeps_on_time_attempt(assignment) {
+    if lectern_cli::deadlines::late_rule::keeps_on_time_attempt(assignment) {
         let unless = if mine.score.is_some() { "the staff choose" } else { "you choose" };
         return format!(
             "The due date has passed. Your earlier attempt was on time and still counts, unless {unless} this one."
         );
     }
     if assignment.late_terms.is_some() {
-        let cost = lectern_cli::late_rule::cost_at(assignment, now_ms, "Submitting now");
+        let cost = lectern_cli::deadlines::late_rule::cost_at(assignment, now_ms, "Submitting now");
         return format!("The due date has passed. {}", cost.unwrap_or_else(|| "Submitting now costs nothing.".into()));
     }
-    let cost = words::late_penalty(assignment).map_or_else(String::new, |cost| format!(": {cost}"));
+    let cost = labels::late_penalty(assignment).map_or_else(String::new, |cost| format!(": {cost}"));
     format!("The due date has passed, so it will be late{cost}.")
 }
 
@@ -430,11 +430,11 @@ fn receipt_notes(stored: &AcceptedAttempt, width: u16, canvas: &Canvas<'_>) -> V
     let AcceptedAttempt { submission, counted, receipt } = stored;
     let mut lines = Vec::new();
     if counted.attempt != submission.attempt {
-        lines.push((lectern_cli::submission::explain_still_counts(submission, counted), theme.warn));
+        lines.push((lectern_cli::coursework::submission::explain_still_counts(submission, counted), theme.warn));
         lines.push(("To make another one count, select it on the assignment's screen and press *.".into(), theme.dim));
     }
     lines.push(match receipt {
-        _ if lectern_cli::guest::is_on() => {
+        _ if lectern_session::guest::is_on() => {
             let assignment_ref = AssignmentRef::new(&submission.course_slug, &submission.assignment_slug);
             (format!("To print the signed receipt: ssh me@HOST receipt show {assignment_ref}"), theme.text)
         }
@@ -499,7 +499,7 @@ impl Screen<Student> for SubmitScreen {
             (Stage::Review, SUBMIT) if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
             (Stage::Review, SUBMIT) if !self.scan.is_loading() => self.validation_error(model),
             (Stage::Review, ADD_DRAFT) if self.text.is_empty() => {
-                model.assignment(&self.assignment_ref)?.settings.as_ref().and_then(words::text_not_accepted_message)
+                model.assignment(&self.assignment_ref)?.settings.as_ref().and_then(labels::text_not_accepted_message)
             }
             (Stage::Review, TOGGLE_JUNK) if self.scan.value().is_none_or(|scan| scan.junk.is_empty()) => {
                 Some("There are no junk files.".into())
@@ -621,7 +621,7 @@ impl Screen<Student> for SubmitScreen {
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        let due = model.assignment(&self.assignment_ref).and_then(words::effective_due_date)?;
+        let due = model.assignment(&self.assignment_ref).and_then(labels::effective_due_date)?;
         Some(text::relative_time_changes_at(due, now_ms))
     }
 

@@ -1,9 +1,10 @@
 //! The screen that shows a course's syllabus.
 
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::{Change, concerns};
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen};
@@ -98,7 +99,7 @@ impl Screen<Student> for SyllabusScreen {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if concerns(change, None, &[v1::EventKind::Course]) {
             self.load(cx);
         }

@@ -13,9 +13,9 @@ use ratatui::text::Line;
 
 use crate::actions::{USE_VERSION, VERSION_SCOPE};
 use crate::effects::{Effect, Message, OtherVersion};
+use crate::labels;
 use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
-use crate::words;
 
 /// Shows a version of a draft, without allowing edits.
 pub struct Version {
@@ -41,7 +41,7 @@ impl Version {
 
     fn heading(&self, canvas: &Canvas<'_>) -> String {
         let Some(draft) = self.draft.value() else { return self.which.to_string() };
-        format!("{}, saved by {} {}", self.which, words::saved_by(draft), canvas.ctx.relative_time(draft.saved_at_ms))
+        format!("{}, saved by {} {}", self.which, labels::saved_by(draft), canvas.ctx.relative_time(draft.saved_at_ms))
     }
 }
 

@@ -1,8 +1,9 @@
 //! Tests which reads the server's events cause, and when.
 
+use lectern_client::WatchItem;
 use lectern_proto::v1::{self, EventKind};
 use lectern_tui_kit::app::Input;
-use lectern_tui_kit::program::{Change, Incoming};
+use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::shared::{self, notifications};
 use lectern_tui_kit::testkit::Harness;
 
@@ -20,7 +21,7 @@ use crate::screens::quiz::take::QuizAttemptScreen;
 /// Sends an event as the server does. Unlike `Harness::change`, this skips no delay.
 fn send(harness: &mut Harness<Student>, kind: EventKind, at_ms: i64) {
     let event = v1::WatchEvent { kind: kind.into(), at_ms, ..Default::default() };
-    harness.input(Input::Incoming(Incoming::Changed(Change::Event(event))));
+    harness.input(Input::Incoming(Incoming::Changed(WatchItem::Event(event))));
 }
 
 /// Answers all requests, and returns the reads among them.

@@ -305,8 +305,8 @@ pub fn browser_sign_in_response() -> v1::BeginSingleSignOnResponse {
 }
 
 /// Returns the grades, with the result of what-if scores.
-fn grades_with(scores: &lectern_cli::what_if::Scores) -> crate::model::Grades {
+fn grades_with(scores: &lectern_cli::grading::what_if::Scores) -> crate::model::Grades {
     let grades = grades();
-    let projection = lectern_cli::what_if::calculate(&grades.rows, &grades.groups, &grades.policy, scores);
+    let projection = lectern_cli::grading::what_if::calculate(&grades.rows, &grades.groups, &grades.policy, scores);
     crate::model::Grades { what_if: Some((scores.clone(), projection)), ..grades }
 }

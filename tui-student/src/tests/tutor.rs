@@ -1,7 +1,7 @@
 //! Tests for asking the tutor a question and showing its answer.
 
+use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_tui_kit::program::Change;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, Work};
 use lectern_tui_kit::shared;
@@ -41,7 +41,7 @@ pub fn thread_effect(effect: &Effect) -> Option<&discussion::Effect> {
 fn issued_thread_effect(issued: &Issued<Student>) -> Option<&discussion::Effect> {
     match &issued.work {
         Work::Program(effect) => thread_effect(effect),
-        Work::Kit(_) => None,
+        _ => None,
     }
 }
 
@@ -234,7 +234,7 @@ fn tutor_error_is_hidden_once_question_is_answered() {
     harness.finish(&asking, vec![wrap_message(discussion::Message::Tutor(discussion::TutorUpdate::Failed(busy)))]);
     harness.assert_shows("The tutor does not answer");
     // The student had already asked from another session, and that answer arrives now.
-    harness.change(Change::Resync { index: 1 });
+    harness.change(WatchItem::Resync { index: 1 });
     let answer = message(2, "When its condition is false.", Some(v1::TutorAnswer::default()));
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None), answer]);
     harness.assert_shows("When its condition is false.");

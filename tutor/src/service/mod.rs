@@ -37,8 +37,6 @@ mod failed_test;
 mod grades;
 mod grounding;
 mod guarded;
-#[cfg(test)]
-mod homework_tests;
 mod intent;
 pub mod join;
 mod listen;
@@ -55,6 +53,8 @@ mod reply;
 mod semantic_ranker;
 #[cfg(test)]
 mod test_node;
+#[cfg(test)]
+mod tests;
 mod tls_listener;
 mod vectors;
 

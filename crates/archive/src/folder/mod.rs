@@ -297,6 +297,4 @@ fn extension(path: &str) -> String {
 }
 
 #[cfg(test)]
-mod repository_tests;
-#[cfg(test)]
 mod tests;

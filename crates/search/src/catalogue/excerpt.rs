@@ -1,7 +1,7 @@
 //! Builds the excerpt that is shown for a search hit.
 
 use super::find::Part;
-use crate::words;
+use crate::tokenizer;
 
 /// The number of words to show before the first match in an excerpt.
 const CONTEXT_WORDS: usize = 8;
@@ -11,9 +11,9 @@ const EXCERPT_WORDS: usize = 30;
 /// Returns an excerpt around the densest cluster of matches, split into matching and non-matching parts. `is_match` is
 /// called with each word's stem and the word itself.
 pub(super) fn around(text: &str, is_match: impl Fn(&str, &str) -> bool) -> Vec<Part> {
-    let all = words::words(text);
+    let all = tokenizer::words(text);
     let hits: Vec<bool> =
-        words::stemmed(text).iter().zip(&all).map(|(stem, (word, ..))| is_match(stem, word)).collect();
+        tokenizer::stemmed(text).iter().zip(&all).map(|(stem, (word, ..))| is_match(stem, word)).collect();
     let Some(first) = densest(&hits) else { return Vec::new() };
     let from = first.saturating_sub(CONTEXT_WORDS);
     let to = (from + EXCERPT_WORDS).min(all.len());

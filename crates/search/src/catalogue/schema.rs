@@ -7,7 +7,7 @@ use tantivy::schema::{
 
 use super::{Item, VisibleTo};
 use crate::material::Page;
-use crate::words::{ANALYSER, PLAIN_ANALYSER};
+use crate::tokenizer::{ANALYSER, PLAIN_ANALYSER};
 
 /// The version of the schema and analysers. An index with a different version is rebuilt.
 pub(super) const VERSION: &str = "catalogue 4";

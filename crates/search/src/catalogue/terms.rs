@@ -1,6 +1,7 @@
 //! Parses a search query into the terms that must match. Any text is a valid query, so there are no syntax errors.
 
-use crate::words::{self, WordKind};
+use crate::tokenizer;
+use crate::tokenizer::WordKind;
 
 /// A word must have at least this many characters to match as a prefix.
 const MIN_PREFIX_CHARS: usize = 2;
@@ -33,14 +34,14 @@ impl SearchTerm {
 /// Parses a query into search terms. Unquoted stop words are dropped, unless the query has no other words.
 pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
     let quoted = quoted_ranges(query);
-    let mut all = words::words(query);
+    let mut all = tokenizer::words(query);
     if all.iter().any(|(word, ..)| word.contains(char::is_alphanumeric)) {
         // Drop one-character operators such as `*` and `+`. In a query that also has words, users usually intend these
         // characters as search syntax.
         all.retain(|(word, ..)| word.len() > 1 || word.contains(char::is_alphanumeric));
     }
     let quotation = |at: usize| quoted.iter().position(|(start, end)| (*start..*end).contains(&at));
-    let has_content_word = all.iter().any(|(word, ..)| words::classify(word) != WordKind::Grammar);
+    let has_content_word = all.iter().any(|(word, ..)| tokenizer::classify(word) != WordKind::Grammar);
     let unfinished = all.last().filter(|_| query.ends_with(char::is_alphanumeric)).map(|(_, start, _)| *start);
     let mut terms: Vec<SearchTerm> = Vec::new();
     // Describes the phrase being built: the index of the quotation that it belongs to (if any), and the byte offset
@@ -48,7 +49,7 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
     let mut open_phrase: Option<(Option<usize>, usize)> = None;
     for (word, start, end) in all {
         let quote_index = quotation(start);
-        let alone = word.starts_with(words::is_single_char_word);
+        let alone = word.starts_with(tokenizer::is_single_char_word);
         let continues_phrase = open_phrase.is_some_and(|(phrase_quote, phrase_end)| {
             phrase_quote == quote_index && (quote_index.is_some() || (alone && phrase_end == start))
         });
@@ -58,11 +59,11 @@ pub(super) fn parse_query(query: &str) -> Vec<SearchTerm> {
         } else if quote_index.is_some() || alone {
             terms.push(SearchTerm::Phrase(vec![word]));
             open_phrase = Some((quote_index, end));
-        } else if !has_content_word || words::classify(&word) != WordKind::Grammar {
+        } else if !has_content_word || tokenizer::classify(&word) != WordKind::Grammar {
             let long_enough = word.chars().count() >= MIN_PREFIX_CHARS;
             // Stem the original text rather than the normalized word, as the search index does. For example, `½` is one
             // word, but its normalized form would be split into two words.
-            let stem = words::stem(&query[start..end]);
+            let stem = tokenizer::stem(&query[start..end]);
             let prefix = (unfinished == Some(start) && long_enough).then_some(word);
             terms.push(SearchTerm::Word { stem, prefix });
             open_phrase = None;

@@ -6,10 +6,11 @@
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::Range;
 
+use lectern_client::WatchItem;
 use lectern_proto::v1::EventKind;
 
 use super::App;
-use crate::program::{Change, Program, concerns};
+use crate::program::{Program, concerns};
 use crate::screen::Cx;
 
 /// How long changes are gathered. The rest of five seconds is left for the read.
@@ -32,18 +33,18 @@ const COURSE_WIDE: [EventKind; 10] = [
 
 /// Changes that wait for delivery, in order.
 #[derive(Default)]
-pub(super) struct Backlog(Vec<Change>);
+pub(super) struct Backlog(Vec<WatchItem>);
 
 impl Backlog {
-    fn push(&mut self, change: Change) {
+    fn push(&mut self, change: WatchItem) {
         if self.0.len() < MAX_BACKLOG {
             self.0.push(change);
         } else {
-            self.0 = vec![Change::Resync { index: 0 }];
+            self.0 = vec![WatchItem::Resync { index: 0 }];
         }
     }
 
-    fn take(&mut self) -> Vec<Change> {
+    fn take(&mut self) -> Vec<WatchItem> {
         std::mem::take(&mut self.0)
     }
 }
@@ -58,20 +59,20 @@ pub(super) struct Gathering {
 }
 
 impl Gathering {
-    fn push(&mut self, change: Change, now_ms: i64) {
+    fn push(&mut self, change: WatchItem, now_ms: i64) {
         let jitter = self.random.hash_one(now_ms).cast_signed().rem_euclid(DELAY_MS.end - DELAY_MS.start);
         self.due_ms.get_or_insert(now_ms + DELAY_MS.start + jitter);
         self.backlog.push(change);
     }
 
-    fn take_due(&mut self, now_ms: i64) -> Vec<Change> {
+    fn take_due(&mut self, now_ms: i64) -> Vec<WatchItem> {
         self.due_ms.take_if(|due| *due <= now_ms).map(|_| self.backlog.take()).unwrap_or_default()
     }
 }
 
 impl<P: Program> App<P> {
     /// Handles an event from the server. The model learns of it at once.
-    pub(super) fn server_changed(&mut self, change: Change) {
+    pub(super) fn server_changed(&mut self, change: WatchItem) {
         self.with_model(|cx| P::changed(&change, cx));
         if P::GATHERS_CHANGES && concerns(&change, None, &COURSE_WIDE) {
             self.gathering.push(change, self.local_ms);
@@ -86,13 +87,13 @@ impl<P: Program> App<P> {
     }
 
     /// Gives a change to the screens that need it now, and keeps it for the others.
-    pub(super) fn tell_screens(&mut self, change: &Change) {
+    pub(super) fn tell_screens(&mut self, change: &WatchItem) {
         let now_ms = self.now_ms();
         let shown = [self.top(), self.shown_dock().map(|layer| layer.id)];
         let Self { layers, dock, model, out, .. } = self;
         for layer in layers.iter_mut().chain(dock) {
             if shown.contains(&Some(layer.id)) || layer.screen.needs_while_hidden(change, model) {
-                layer.screen.changed(change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
+                layer.screen.notify(change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
             } else {
                 layer.missed.push(change.clone());
             }
@@ -109,7 +110,7 @@ impl<P: Program> App<P> {
         let Self { layers, dock, model, out, .. } = self;
         for layer in layers.last_mut().into_iter().chain(dock.as_mut().filter(|_| is_dock_shown)) {
             for change in layer.missed.take() {
-                layer.screen.changed(&change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
+                layer.screen.notify(&change, &mut Cx { model, now_ms, screen: Some(layer.id), out });
             }
         }
     }
@@ -123,8 +124,8 @@ mod tests {
 
     use super::*;
 
-    fn event(kind: EventKind) -> Change {
-        Change::Event(WatchEvent { kind: kind.into(), ..WatchEvent::default() })
+    fn event(kind: EventKind) -> WatchItem {
+        WatchItem::Event(WatchEvent { kind: kind.into(), ..WatchEvent::default() })
     }
 
     #[test]

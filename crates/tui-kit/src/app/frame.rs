@@ -88,7 +88,7 @@ impl<P: Program> App<P> {
             count => format!("{count} changes are"),
         };
         let consequence =
-            if lectern_cli::guest::is_on() { "unsaved work is lost" } else { "you won't see whether it worked" };
+            if lectern_session::guest::is_on() { "unsaved work is lost" } else { "you won't see whether it worked" };
         canvas.lines(
             inner,
             [

@@ -45,7 +45,7 @@ impl LinkStatus {
         let (sentence, reason) = match self.link.as_ref()? {
             // The initial connection attempt is not an outage. Screens show their own loading messages.
             Link::Up { .. } | Link::Connecting => return None,
-            Link::Retrying { reason, .. } | Link::Down { reason } if lectern_cli::guest::is_on() => {
+            Link::Retrying { reason, .. } | Link::Down { reason } if lectern_session::guest::is_on() => {
                 (format!("No server for {waited}. Stay connected, or unsaved work is lost."), reason)
             }
             Link::Retrying { reason, .. } => (format!("Reconnecting for {waited}. Your work is safe."), reason),
@@ -64,7 +64,7 @@ impl LinkStatus {
 }
 
 fn format_duration(ms: i64) -> String {
-    lectern_cli::text::span(u64::try_from(ms / 1000).unwrap_or(0))
+    lectern_text::span(u64::try_from(ms / 1000).unwrap_or(0))
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ mod finder;
 mod frame;
 mod help;
 mod link;
+mod operations;
 mod overlay;
 mod start_task;
 
@@ -17,7 +18,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use crossterm::event::{KeyEvent, KeyEventKind, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
-use lectern_client::Link;
+use lectern_client::{Link, WatchItem};
 use ratatui::layout::{Position, Rect};
 
 use crate::action::{Action, BACK, CLUSTER, HELP, PALETTE, QUIT, REDRAW, REFRESH, SUSPEND, Scope};
@@ -25,18 +26,19 @@ use crate::chord::Chord;
 use crate::cluster::history::History;
 use crate::guest;
 use crate::keymap::Keymap;
-use crate::program::{Change, Incoming, Program};
+use crate::operation::LiveData;
+use crate::program::{Incoming, Program};
 use crate::remote::RequestId;
 use crate::render_context::RenderContext;
-use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput, Work};
+use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput};
 use crate::theme::Theme;
-
 use changes::{Backlog, Gathering};
 use confirm::{ConfirmDialog, OnConfirm};
 use dock::DockState;
 use finder::Finder;
 use help::Help;
 use link::LinkStatus;
+pub(crate) use operations::Operations;
 use overlay::Overlay;
 
 /// How long a toast (a message at the bottom of the screen) is shown, in milliseconds. Errors are shown longer.
@@ -235,7 +237,7 @@ impl<P: Program> App<P> {
         };
         self.toast.take_if(is_expired);
         let previous_toast = self.toast.take();
-        let brings_data = matches!(input, Input::Incoming(Incoming::Message { .. }));
+        let brings_data = matches!(input, Input::Incoming(Incoming::Message { .. } | Incoming::Answer(..)));
         match input {
             Input::Key(key) if key.kind == KeyEventKind::Release => {}
             Input::Key(key) => self.key(key),
@@ -399,6 +401,10 @@ impl<P: Program> App<P> {
             CLUSTER => self.is_panel_open = !self.is_panel_open,
             REDRAW => self.terminal_request.redraw = true,
             SUSPEND => self.terminal_request.suspend = true,
+            REFRESH => self.with_focused(|screen, cx| {
+                screen.queries().into_iter().for_each(LiveData::expire);
+                screen.act(action, cx);
+            }),
             BACK if self.is_dock_focused() => self.dock_state = DockState::Hidden,
             BACK => {
                 if self.with_top(|screen, cx| screen.act(action, cx)) == Some(false) {
@@ -429,7 +435,7 @@ impl<P: Program> App<P> {
         let screens = self.layers.iter().rev().chain(&self.dock).map(|layer| layer.screen.unsaved(&self.model));
         screens.chain([P::unsaved(&self.model)]).find_map(|unsaved| match unsaved? {
             Unsaved::Typed(what) => Some(ConfirmDialog::discard(&what, OnConfirm::Quit)),
-            Unsaved::SavedLocally(what) if lectern_cli::guest::is_on() => {
+            Unsaved::SavedLocally(what) if lectern_session::guest::is_on() => {
                 Some(ConfirmDialog::discard(&what, OnConfirm::Quit))
             }
             Unsaved::SavedLocally(what) => Some(ConfirmDialog::quit_with_local_draft(&what)),
@@ -479,6 +485,8 @@ impl<P: Program> App<P> {
                 self.with_model(|cx| P::received(request, message, cx));
                 self.each_screen(|screen, cx| screen.model_changed(cx));
             }
+            Incoming::Answer(request, answer) => self.operation_answered(request, answer),
+            Incoming::Progress(request, progress) => self.operation_progressed(request, progress),
             Incoming::Kit { to: Some(id), request, answer } => {
                 self.with_screen(id, |screen, cx| screen.on_kit_answer(request, answer, cx));
             }
@@ -493,7 +501,7 @@ impl<P: Program> App<P> {
         if let Some(message) = self.link.update(link, self.local_ms) {
             self.show_toast_from(None, Tone::Good, message);
             // Reads that failed during the outage are not retried, and the server sends no event for them.
-            let resync = Change::Resync { index: 0 };
+            let resync = WatchItem::Resync { index: 0 };
             self.with_model(|cx| P::changed(&resync, cx));
             self.tell_screens(&resync);
             self.with_top(|screen, cx| screen.act(&REFRESH, cx));
@@ -516,6 +524,11 @@ impl<P: Program> App<P> {
         self.deliver_deferred();
         self.apply_moves();
         self.sync_dock();
+        self.poll_queries();
+        while !self.out.moves.is_empty() {
+            self.apply_moves();
+            self.poll_queries();
+        }
         if let Some(at) = self.out.cluster_time.take() {
             self.offset_ms = at - self.local_ms;
         }
@@ -527,13 +540,7 @@ impl<P: Program> App<P> {
         }
         self.show_next_confirmation();
         let issued = std::mem::take(&mut self.out.issued);
-        for work in &issued {
-            if let Work::Program(effect) = &work.work
-                && P::is_change(effect)
-            {
-                self.pending_writes.insert(work.request);
-            }
-        }
+        self.pending_writes.extend(issued.iter().filter(|it| it.work.is_change()).map(|it| it.request));
         if let Some(Overlay::Quitting { discard_unsaved }) = self.overlay
             && self.pending_writes.is_empty()
         {
@@ -576,7 +583,10 @@ impl<P: Program> App<P> {
             }
             (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen),
             (Navigation::Reset(screen), _) => {
-                self.closed.extend(self.layers.drain(..).chain(self.dock.take()).map(|layer| layer.id));
+                for layer in self.layers.drain(..).chain(self.dock.take()) {
+                    self.out.operations.close(layer.id);
+                    self.closed.push(layer.id);
+                }
                 self.open(0, screen);
             }
             (Navigation::FocusDock, _) => self.focus_dock(),
@@ -595,6 +605,7 @@ impl<P: Program> App<P> {
         let id = self.layers[at].id;
         self.with_screen(id, |screen, cx| screen.closing(cx));
         self.layers.remove(at);
+        self.out.operations.close(id);
         self.closed.push(id);
     }
 }

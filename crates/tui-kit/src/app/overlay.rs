@@ -113,7 +113,7 @@ impl<P: Program> App<P> {
         }
         match question.on_confirm {
             OnConfirm::Confirmed(screen, request) => {
-                self.with_screen(screen, |screen, cx| screen.confirmed(request, cx));
+                self.accept_dialog(screen, request);
             }
             // Pop by id, because the screen may have closed since the dialog opened.
             OnConfirm::Pop(screen) => self.out.moves.push((Some(screen), Navigation::Pop)),

@@ -40,6 +40,7 @@ impl<P: Program> App<P> {
         self.go_home();
         self.with_top(|_, cx| (task.open)(place, cx));
         self.apply_moves();
+        self.poll_queries();
         let screen = self.top();
         let awaited = self.out.issued.iter().filter(|work| work.to == screen).map(|work| work.request).collect();
         self.queued_action = task.then.map(|action| QueuedAction { screen, action, awaited });

@@ -6,8 +6,8 @@ mod keys;
 mod manual;
 
 use clap::{CommandFactory, Subcommand};
-use lectern_cli::{Error, Result, output};
 use lectern_manual::ManualCommand;
+use lectern_session::{Error, Result, output};
 
 pub use help::{Help, WithHelp};
 pub use keys::keys;

@@ -1,6 +1,6 @@
 //! Draws a question and its answer. Used by both quizzes and practice.
 
-use lectern_cli::quiz::{describe_result, non_numeric_warning};
+use lectern_cli::quizzes::quiz::{describe_result, non_numeric_warning};
 use lectern_proto::v1::{self, ItemKind};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -38,7 +38,7 @@ pub struct QuestionView<'a> {
 impl<'a> QuestionView<'a> {
     /// Shows one of a quiz's `count` questions, with its own answer and result.
     pub fn in_quiz(question: &'a v1::Question, count: usize) -> Self {
-        let points = lectern_cli::text::with_points(question.points);
+        let points = lectern_text::with_points(question.points);
         Self {
             title: format!("Question {} of {count}", question.number),
             question,
@@ -160,10 +160,9 @@ pub fn instruction_for(kind: ItemKind) -> &'static str {
 
 #[cfg(test)]
 mod tests {
+    use super::*;
     use crate::testkit::render;
     use crate::theme::ThemeName;
-
-    use super::*;
 
     #[test]
     fn warns_about_non_numeric_answer_while_typing() {

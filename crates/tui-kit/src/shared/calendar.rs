@@ -4,16 +4,18 @@ use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
-use lectern_cli::calendar::{self, DateFilterArgs, kind};
-use lectern_cli::{Session, pages};
+use lectern_cli::courses::calendar;
+use lectern_cli::courses::calendar::{DateFilterArgs, kind};
+use lectern_client::WatchItem;
 use lectern_proto::v1;
+use lectern_session::{Session, pages};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
 use super::{SharedScreens, check_auth};
 use crate::action::{Action, BACK, Group, LIST, OPEN, REFRESH, Scope};
-use crate::program::{Change, Program, Reply, concerns};
+use crate::program::{Program, Reply, concerns};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen, Tone};
@@ -87,7 +89,7 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
     reply.send(P::message(super::Message::Calendar(message))).await;
 }
 
-async fn export(session: &Session, path: PathBuf, all: bool) -> lectern_cli::Result<(PathBuf, usize)> {
+async fn export(session: &Session, path: PathBuf, all: bool) -> lectern_session::Result<(PathBuf, usize)> {
     let (file, dates) = calendar::fetch_ics(&DateFilterArgs { course: None, all }, session).await?;
     calendar::write(&path, &file, false)?;
     Ok((path, dates))
@@ -222,7 +224,7 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, P>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
         use v1::EventKind::{Assignment, Course, Enrollment, Grading, Submission};
         if concerns(change, None, &[Assignment, Course, Enrollment, Grading, Submission]) {
             self.load(cx);

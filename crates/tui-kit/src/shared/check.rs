@@ -1,6 +1,7 @@
 //! Formats the results of an assignment's automatic tests for students and graders.
 
-use lectern_cli::check::{self, Part};
+use lectern_cli::checks::check;
+use lectern_cli::checks::check::Part;
 use lectern_proto::v1::{self, CheckState};
 use ratatui::text::{Line, Span};
 

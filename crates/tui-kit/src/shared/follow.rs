@@ -1,6 +1,6 @@
 //! Forwards the server's stream of change events to the program.
 
-use lectern_cli::Session;
+use lectern_session::Session;
 use tokio::sync::watch;
 
 use super::{SharedScreens, check_auth};

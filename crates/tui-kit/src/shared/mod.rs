@@ -16,9 +16,9 @@ pub mod search;
 
 pub use follow::ChangeWatcher;
 
-use lectern_cli::{Session, pages};
 use lectern_client::{Call, ClientError};
 use lectern_proto::v1;
+use lectern_session::{Session, pages};
 
 use crate::placeholders;
 use crate::program::{Incoming, Program, Reply};
@@ -29,6 +29,10 @@ use crate::screen::{Cx, Tone};
 pub trait SharedScreens: Program {
     /// The role in which this program's users view threads and announcements.
     const ROLE: discussion::Role;
+    /// Returns the session in which operations run.
+    fn session(env: &Self::Env) -> &Session;
+    /// Returns the id of the course with this slug, if it is known. Events name courses by id.
+    fn course_id<'a>(model: &'a Self::Model, slug: &str) -> Option<&'a str>;
     /// Wraps a shared effect in the program's effect type.
     fn effect(effect: Effect) -> Self::Effect;
     /// Wraps a shared message in the program's message type.

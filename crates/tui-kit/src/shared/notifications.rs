@@ -1,8 +1,9 @@
 //! The screen that lists notifications and marks them as read.
 
-use lectern_cli::notification::{self, summarize};
-use lectern_cli::{Session, pages};
+use lectern_cli::messages::notification;
+use lectern_cli::messages::notification::summarize;
 use lectern_proto::v1::{self, Notification, NotificationKind};
+use lectern_session::{Session, pages};
 use ratatui::style::Style;
 use ratatui::text::Line;
 

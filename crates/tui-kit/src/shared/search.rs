@@ -3,9 +3,9 @@
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
-use lectern_cli::Session;
-use lectern_cli::search::{kind, location};
+use lectern_cli::courses::search::{kind, location};
 use lectern_proto::v1::{self, SearchKind};
+use lectern_session::Session;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 

@@ -4,16 +4,18 @@ use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use lectern_client::{Link, StatusSample};
+use lectern_client::{Link, StatusSample, WatchItem};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-use super::{Scheme, key_rules, picture, svg};
+use super::{FakeCall, FakeServer, Scheme, key_rules, picture, svg};
 use crate::action::{Action, Scope};
 use crate::app::{App, Input};
 use crate::chord::Chord;
 use crate::keymap::Keymap;
-use crate::program::{Change, Incoming, KitAnswer, Program};
+use crate::operation::{Answer, Change, Operation, Query};
+use crate::program::{Incoming, KitAnswer, Program};
+use crate::remote::Failure;
 use crate::render_context::RenderContext;
 use crate::screen::{Issued, KitWork, Screen, Work};
 use crate::theme::ThemeName;
@@ -25,6 +27,8 @@ const MAX_SETTLE_STEPS: usize = 10_000;
 pub struct Harness<P: Program> {
     app: App<P>,
     issued: VecDeque<Issued<P>>,
+    /// Every operation that the program has started, oldest first.
+    started: Vec<Operation<P>>,
     /// The local time in Unix milliseconds. It also serves as the cluster time, unless the program has received a
     /// different cluster time.
     pub now_ms: i64,
@@ -47,7 +51,14 @@ impl<P: Program> Harness<P> {
     ) -> Self {
         let keymap = Keymap::new(P::SCOPES, "").expect("the declared keys do not clash");
         let (app, issued) = App::new(model, first, keymap, ctx, now_ms);
-        Self { app, issued: issued.into(), now_ms, size: (80, 24) }
+        let mut harness = Self { app, issued: VecDeque::new(), started: Vec::new(), now_ms, size: (80, 24) };
+        harness.queue(issued);
+        harness
+    }
+
+    fn queue(&mut self, issued: Vec<Issued<P>>) {
+        self.started.extend(issued.iter().filter_map(operation).cloned());
+        self.issued.extend(issued);
     }
 
     /// Sends one input to the program, and queues the work that it issues.
@@ -56,10 +67,10 @@ impl<P: Program> Harness<P> {
         let closed = self.app.take_closed();
         // Cancel the reads of closed screens, as the real runtime does.
         self.issued.retain(|work| {
-            let is_read = matches!(&work.work, Work::Program(effect) if !P::is_change(effect));
+            let is_read = !matches!(work.work, Work::Kit(_)) && !work.work.is_change();
             !(is_read && work.to.is_some_and(|screen| closed.contains(&screen)))
         });
-        self.issued.extend(issued);
+        self.queue(issued);
     }
 
     /// Presses a space-separated sequence of keys, such as `j j enter ctrl-s`.
@@ -96,7 +107,7 @@ impl<P: Program> Harness<P> {
 
     /// Notifies the program of a change on the server. If the program gathers changes, the screens get it without
     /// that delay.
-    pub fn change(&mut self, change: Change) {
+    pub fn change(&mut self, change: WatchItem) {
         self.app.skip_gathering();
         self.input(Input::Incoming(Incoming::Changed(change)));
     }
@@ -111,37 +122,104 @@ impl<P: Program> Harness<P> {
     pub fn effects(&self) -> impl Iterator<Item = &P::Effect> {
         self.issued.iter().filter_map(|work| match &work.work {
             Work::Program(effect) => Some(effect),
-            Work::Kit(_) => None,
+            _ => None,
         })
     }
 
     /// Returns the pending `KitWork` (such as opening an editor), oldest first.
     pub fn kit_work(&self) -> impl Iterator<Item = &KitWork> {
         self.issued.iter().filter_map(|work| match &work.work {
-            Work::Program(_) => None,
             Work::Kit(work) => Some(work),
+            _ => None,
         })
     }
 
-    /// Uses `server` to answer the pending effects, and any new effects that the answers trigger, until the program is
-    /// idle. An effect stays pending if `server` returns `None`.
+    /// Lets `server` answer the pending operations and effects, and any that the answers start, until the program is
+    /// idle.
+    pub fn serve(&mut self, server: &mut impl FakeServer<P>) {
+        self.serve_with(server, |_| {});
+    }
+
+    /// Like [`Harness::serve`], but `special` may answer an operation first.
+    pub fn serve_with(&mut self, server: &mut impl FakeServer<P>, mut special: impl FnMut(&mut FakeCall<'_, P>)) {
+        self.answer_all(|harness, issued| match &issued.work {
+            Work::Operation(operation) => {
+                let mut call = FakeCall { operation, answer: None, messages: Vec::new() };
+                special(&mut call);
+                server.operation(&mut call);
+                call.answer.map(|answer| harness.finish_operation(issued, answer, call.messages))
+            }
+            Work::Program(effect) => server.effect(effect).map(|messages| harness.finish(issued, messages)),
+            Work::Kit(_) => None,
+        });
+    }
+
+    /// Like [`Harness::serve`], but only for effects. An effect stays pending if `server` returns `None`.
     pub fn settle(&mut self, mut server: impl FnMut(&P::Effect) -> Option<Vec<P::Message>>) {
+        self.answer_all(|harness, issued| match &issued.work {
+            Work::Program(effect) => server(effect).map(|messages| harness.finish(issued, messages)),
+            _ => None,
+        });
+    }
+
+    fn answer_all(&mut self, mut answer: impl FnMut(&mut Self, &Issued<P>) -> Option<()>) {
         let mut pending = VecDeque::new();
         for _ in 0..MAX_SETTLE_STEPS {
             let Some(issued) = self.issued.pop_front() else {
                 self.issued = pending;
                 return;
             };
-            let Work::Program(effect) = &issued.work else {
+            if answer(self, &issued).is_none() {
                 pending.push_back(issued);
-                continue;
-            };
-            match server(effect) {
-                Some(messages) => self.finish(&issued, messages),
-                None => pending.push_back(issued),
             }
         }
-        panic!("the program never stops issuing effects; pending: {:?}", self.issued);
+        panic!("the program never stops issuing work; pending: {:?}", self.issued);
+    }
+
+    /// Returns the operations that wait for an answer, oldest first.
+    pub fn pending(&self) -> impl Iterator<Item = &Operation<P>> {
+        self.issued.iter().filter_map(operation)
+    }
+
+    /// Returns every operation that the program has started, oldest first.
+    pub fn operations(&self) -> &[Operation<P>] {
+        &self.started
+    }
+
+    /// Returns every query or change of type `T` that the program has started, oldest first.
+    pub fn sent<T: Clone + 'static>(&self) -> Vec<T> {
+        self.started.iter().filter_map(Operation::get).cloned().collect()
+    }
+
+    /// Returns the last query or change of type `T` that the program has started.
+    #[track_caller]
+    pub fn last<T: Clone + 'static>(&self) -> T {
+        self.sent().pop().unwrap_or_else(|| panic!("no {} among {:?}", std::any::type_name::<T>(), self.started))
+    }
+
+    /// Answers the oldest pending query of type `Q`.
+    #[track_caller]
+    pub fn answer_query<Q: Query>(&mut self, result: Result<Q::Output, Failure>) {
+        self.answer::<Q>(result.map(|output| Box::new(output) as _));
+    }
+
+    /// Answers the oldest pending change of type `C`.
+    #[track_caller]
+    pub fn answer_change<C: Change>(&mut self, result: Result<C::Output, Failure>) {
+        self.answer::<C>(result.map(|output| Box::new(output) as _));
+    }
+
+    #[track_caller]
+    fn answer<T: 'static>(&mut self, answer: Answer) {
+        let at = self.issued.iter().position(|issued| operation(issued).and_then(Operation::get::<T>).is_some());
+        let issued = at.and_then(|at| self.issued.remove(at));
+        let issued = issued.unwrap_or_else(|| panic!("no {} among {:?}", std::any::type_name::<T>(), self.issued));
+        self.finish_operation(&issued, answer, Vec::new());
+    }
+
+    fn finish_operation(&mut self, issued: &Issued<P>, answer: Answer, messages: Vec<P::Message>) {
+        self.input(Input::Incoming(Incoming::Answer(issued.request, answer)));
+        self.finish(issued, messages);
     }
 
     /// Removes and returns the oldest effect that matches `wanted`. Answer it later with [`Harness::finish`].
@@ -215,6 +293,10 @@ impl<P: Program> Harness<P> {
         let screen = self.screen();
         assert!(!screen.contains(text), "`{text}` is on the screen:\n{screen}");
     }
+}
+
+fn operation<P: Program>(issued: &Issued<P>) -> Option<&Operation<P>> {
+    if let Work::Operation(operation) = &issued.work { Some(operation) } else { None }
 }
 
 /// Asserts that no two actions of a screen share a name or a key, that each action's help ends with a full stop, and

@@ -2,6 +2,7 @@
 //! can be captured as text or SVG snapshots.
 
 mod cluster;
+mod fake_server;
 mod guides;
 mod harness;
 mod help;
@@ -10,6 +11,7 @@ mod picture;
 mod svg;
 
 pub use cluster::cluster_status;
+pub use fake_server::{FakeCall, FakeServer};
 pub use guides::{check_guides, check_picture};
 pub use harness::{Harness, check_scopes};
 pub use help::{check_help, check_released_commands, resolve};

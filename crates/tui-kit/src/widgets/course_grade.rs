@@ -1,6 +1,7 @@
 //! Draws the explanation of a course grade, for a student or the staff.
 
-use lectern_cli::course_grade::{self, LineKind};
+use lectern_cli::grading::course_grade;
+use lectern_cli::grading::course_grade::LineKind;
 use lectern_proto::v1::{ConditionState, ExplainCourseGradeResponse};
 use ratatui::layout::Rect;
 use ratatui::style::Style;

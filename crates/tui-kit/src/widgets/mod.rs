@@ -12,6 +12,7 @@ pub mod form;
 pub mod graph;
 pub mod line;
 pub mod list;
+pub mod live_table;
 pub mod markdown;
 pub mod picture;
 pub mod preview;

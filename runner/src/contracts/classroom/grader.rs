@@ -10,7 +10,7 @@
 use std::time::{Duration, Instant};
 
 use fancy_regex::Regex;
-use lectern_cli::Result;
+use lectern_session::Result;
 use serde_json::Value;
 
 use super::expression::Context;

@@ -9,10 +9,10 @@ mod workflow;
 
 use std::time::Duration;
 
-use lectern_cli::protection::Judge;
-use lectern_cli::test_files::Layout;
-use lectern_cli::{Error, Result};
+use lectern_bundle::protection::Judge;
+use lectern_bundle::test_files::Layout;
 use lectern_grading::points::POINT;
+use lectern_session::{Error, Result};
 
 use super::read_text;
 use crate::check::Workspace;

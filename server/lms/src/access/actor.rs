@@ -7,8 +7,8 @@ use crate::access::delegation::Delegation;
 use crate::access::enrollment;
 use crate::access::gate::Guest;
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::{Failure, Reason, Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, StoreExt, lookup, tables};
 
 /// The caller of a command or query.

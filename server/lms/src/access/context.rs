@@ -89,7 +89,7 @@ pub struct Tx<'o, 'b> {
     pub chunk_is_checked: bool,
     /// The ssh gate connection that the command came through, if any.
     pub gate: Option<GateConnection>,
-    /// The request fields that the sending client doesn't know about. See `rules/unknown_fields.rs`.
+    /// The request fields that the sending client doesn't know about. See `rules/unknown_fields/`.
     pub unknown_fields: Vec<String>,
     /// The recalculations that start when the command ends. See `rules/settle/batches.rs`.
     pub recalculations: Vec<ScheduledRecalculation>,

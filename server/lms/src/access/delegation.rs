@@ -66,7 +66,10 @@ mod tests {
 
     use crate::access::context::View;
     use crate::fixture::{Class, HOUR_MS};
-    use crate::requests::{courses, materials, quizzes, threads, tutors};
+    use crate::requests::admin::tutors;
+    use crate::requests::course::{courses, materials};
+    use crate::requests::messages::threads;
+    use crate::requests::quizzes;
 
     /// Runs a query as a tutor acting for `who`, using the delegation that `request` asks for. On refusal, returns the
     /// reason as the error.

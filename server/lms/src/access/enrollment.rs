@@ -8,8 +8,8 @@ use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::store::keys::{ID_BYTES, key2};
+use crate::store::phrases::{because, names};
 use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::words::{because, names};
 use crate::store::{Order, Store, StoreError, StoreExt, StoreResult, limits, lookup, tables};
 
 /// Returns true if this is an active or invited student. Students who have never signed in are included, because they

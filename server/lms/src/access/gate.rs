@@ -12,8 +12,8 @@ use lectern_proto::v1::EnrollmentType;
 
 use crate::access::actor::Actor;
 use crate::access::enrollment;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, StoreResult};
 
 /// The restrictions on a session that was signed in through an ssh gate.

@@ -4,9 +4,9 @@ use lectern_proto::internal::v1::{EnrollmentRecord, UserRecord, Words};
 use lectern_proto::v1::{AccountRights, EnrollmentState, EnrollmentType, User, UserState};
 
 use crate::access::enrollment;
+use crate::store::phrases::{because, names};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
-use crate::store::words::{because, names};
 use crate::store::{Store, StoreError, decode, limits, lookup, validate};
 
 /// Looks up an account by username or id. Refuses if it doesn't exist.

@@ -9,8 +9,8 @@ use lectern_proto::v1::{Admission, ConditionState};
 use crate::records::course_totals::Ledger;
 use crate::records::{extension, grade};
 use crate::store::Store;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 
 /// Returns an assignment's prerequisite, or an empty string if it has none.
 pub(crate) fn prerequisite(assignment: &AssignmentRecord) -> &str {

@@ -7,9 +7,9 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::{assignment_counts, audience, dates};
 use crate::store::keys::key1;
+use crate::store::phrases::because;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging};
 
 /// The maximum number of assignments per course that lists and totals include.

@@ -1,13 +1,13 @@
 //! Validates assignment settings and formats them for the audit log.
 
-use lectern_proto::internal::v1::Words;
 use std::collections::BTreeSet;
 
+use lectern_proto::internal::v1::Words;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType, TutorCeiling};
 
 use crate::records::dates;
+use crate::store::phrases::{Value, because, names, trail};
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::{Value, because, names, trail};
 use crate::store::{limits, validate};
 
 /// The maximum number of file extensions that an assignment can allow.

@@ -13,9 +13,9 @@ use lectern_proto::v1::{AssignmentSettings, OverriddenDate, OverrideSettings, Su
 
 use crate::records::{extension, late_rules, retention};
 use crate::store::keys::key1;
+use crate::store::phrases::{Value, because};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
-use crate::store::words::{Value, because};
 use crate::store::{Order, Store, StoreResult, decode, limits};
 
 /// Extra time after an outage ends, in milliseconds, so that students can notice that the cluster is back.
@@ -240,11 +240,10 @@ fn first_day(month: i64) -> i64 {
 
 #[cfg(test)]
 mod tests {
+    use super::*;
     use crate::store::encode;
     use crate::store::memory::MemoryStore;
     use crate::store::overlay::Change;
-
-    use super::*;
 
     fn outage(store: &mut MemoryStore, started_at_ms: i64, ended_at_ms: i64) {
         let record = OutageRecord { started_at_ms, ended_at_ms };

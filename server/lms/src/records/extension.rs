@@ -273,7 +273,7 @@ pub(crate) fn merge_sections(sections: impl IntoIterator<Item = OverrideSettings
 }
 
 /// Merges a student's own extension with the one from their sections. The student's own dates take precedence. For
-/// extra attempts and extra time, the larger value wins. A section's excuse is left to `audience.rs`.
+/// extra attempts and extra time, the larger value wins. A section's excuse is left to `audience/`.
 pub(crate) fn merged(own: OverrideSettings, sections: OverrideSettings) -> OverrideSettings {
     OverrideSettings {
         unlock: own.unlock.or(sections.unlock),

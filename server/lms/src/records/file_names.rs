@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use unicode_normalization::UnicodeNormalization;
 
 use crate::store::limits;
+use crate::store::phrases::{because, names};
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::validate::is_forbidden_char;
-use crate::store::words::{because, names};
 
 /// The maximum length of one path component in bytes, which is the limit of common file systems.
 const MAX_COMPONENT_BYTES: usize = 255;

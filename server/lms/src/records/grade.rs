@@ -12,9 +12,9 @@ use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, audience, dates, effective_attempt, extension, file, lateness, marking, submission};
 use crate::store::keys::{key2, key3};
+use crate::store::phrases::{Value, because, trail};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::words::{Value, because, trail};
 use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, validate};
 
 /// Returns a student's grade, whether or not it is posted.

@@ -4,8 +4,8 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::AssignmentGroup;
 
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 /// Returns a course's assignment groups, oldest first.

@@ -9,8 +9,8 @@ use lectern_grading::late_text;
 use lectern_proto::v1::{AssignmentSettings, DaysOff, DeductionBasis, GradingPolicy, LateRule, LateStep};
 
 use crate::records::{allowances, group, policy};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, validate};
 
 /// 100 %, in hundredths of a percent.

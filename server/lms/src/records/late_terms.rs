@@ -8,8 +8,8 @@ use lectern_proto::v1::{self, LatePayer, LateRule};
 use crate::access::enrollment;
 use crate::records::allowances::Book;
 use crate::records::{dates, policy, team};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, StoreResult, levels, lookup};
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.

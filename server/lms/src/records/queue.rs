@@ -80,8 +80,9 @@ mod tests {
 
     use crate::access::enrollment;
     use crate::fixture::Class;
-    use crate::requests::{assignments, attempts, home};
-    use crate::store::words;
+    use crate::requests::course::home;
+    use crate::requests::coursework::{assignments, attempts};
+    use crate::store::phrases;
 
     fn page(
         class: &Class,
@@ -164,7 +165,7 @@ mod tests {
             (true, EnrollmentState::Active, both),
         ] {
             if by_import {
-                let status = words::render(&enrollment::enrollment_state_label(state));
+                let status = phrases::render(&enrollment::enrollment_state_label(state));
                 let enrollments_csv = format!("user_id,role,status\nbob,student,{status}\n").into_bytes();
                 let request = v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv, ..Default::default() };
                 class.world.run::<v1::ImportRosterResponse>("ines", Body::ImportRoster(request)).unwrap();
@@ -187,8 +188,10 @@ mod tests {
             class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(update)).unwrap();
         }
         assert_eq!(page(&class, "tom", "", 0, "").unwrap().0, ["hw1 ada", "hw4 ada"]);
-        let home =
-            class.world.query("tom", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+        let home = class
+            .world
+            .query("tom", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {}))
+            .unwrap();
         assert_eq!(home.courses[0].needs_grading, 2);
     }
 

@@ -8,8 +8,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
 use crate::store::keys::key1;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns an assignment's rubric, or `None` if it has none or the assignment hasn't opened for the caller yet.

@@ -17,8 +17,8 @@ use crate::records::{
     anonymous, assigned_grader, audience, dates, grade, lateness, line_comments, marking, team, upload,
 };
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::Result;
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup, paging, tables};
 
 /// Returns a student's latest attempt.

@@ -12,9 +12,9 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::{absence, anonymous, effective_attempt, grade, submission};
 use crate::store::keys::{key1, key2, key3};
+use crate::store::phrases::{Value, because, names};
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::words::{Value, because, names};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, lookup};
 
 /// Returns a course's team sets, oldest first.

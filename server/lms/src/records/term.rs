@@ -3,9 +3,9 @@
 use lectern_proto::v1;
 
 use crate::store::keys::key1;
+use crate::store::phrases::because;
 use crate::store::refusal::{Refusal, Result};
 use crate::store::tables::{self, Table};
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits};
 
 pub(crate) fn name_key(name: &str) -> Vec<u8> {

@@ -1,6 +1,7 @@
 //! Anonymous grading: assigns the numbers that replace students' names, and reveals the names afterwards.
 
-use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledNumbering, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledNumbering};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -8,8 +9,7 @@ use crate::records::anonymous::{self, BATCH, SHORT_TRIES};
 use crate::records::submission;
 use crate::rules::{audit, schedule};
 use crate::store::keys::{key1, key2};
-use crate::store::words;
-use crate::store::{Order, StoreExt, StoreResult, tables};
+use crate::store::{Order, StoreExt, StoreResult, phrases, tables};
 
 /// Assigns an anonymous number to a submitter who doesn't have one yet. Does nothing unless the assignment is graded
 /// anonymously.
@@ -97,7 +97,7 @@ pub(crate) fn write_audit(
         return Ok(());
     }
     let number = anonymous::by_number(anonymous::number(&*tx.store, &assignment.assignment_id, user_id)?).username;
-    let named = words::render(&entry.subject.to_words());
+    let named = phrases::render(&entry.subject.to_words());
     let subject = format!("{} {number}", named.rsplit_once(' ').map_or(&*named, |(before, _)| before));
     audit::write_with_hidden_student(
         tx,

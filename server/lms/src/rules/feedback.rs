@@ -10,8 +10,8 @@ use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, usage};
 use crate::store::levels;
+use crate::store::phrases::Value;
 use crate::store::refusal::Result;
-use crate::store::words::Value;
 
 /// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
 ///

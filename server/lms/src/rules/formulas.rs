@@ -20,8 +20,8 @@ use crate::records::outline::StoredOutline;
 use crate::records::{admission, policy};
 use crate::rules::audit;
 use crate::store::keys::key1;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, levels, tables, validate};
 
 /// The maximum size of a formula in bytes. The parser has a lower limit in characters.

@@ -10,8 +10,8 @@ use crate::rules::feedback::{self, Feedback};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, level9, settle, usage};
+use crate::store::phrases::Value;
 use crate::store::refusal::Result;
-use crate::store::words::Value;
 use crate::store::{levels, limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.

@@ -14,8 +14,8 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::late_terms::{payers, submitters};
 use crate::records::{late_rules, policy, team_dates, time_request};
 use crate::rules::settle;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{StoreResult, levels, lookup};
 
 /// Corrects the units of the payers whose grade is frozen or has a waiver, because a new attempt ends both.

@@ -1,7 +1,7 @@
 //! Marks an assignment, thread, announcement or request when a change to it may trigger emails. Each mark is one small record, regardless of
 //! the number of recipients.
 //!
-//! The leader works out the recipients (`requests/mail/emails.rs`), and removes a mark once all its recipients have
+//! The leader works out the recipients (`requests/messages/mail/emails.rs`), and removes a mark once all its recipients have
 //! been emailed.
 
 use std::collections::BTreeSet;

@@ -11,8 +11,8 @@ use crate::access::context::Tx;
 use crate::records::git_history;
 use crate::rules::usage;
 use crate::store::keys::{key1, key3};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{StoreExt, StoreResult, levels, limits, tables};
 
 /// The file name under which every git pack is stored.

@@ -3,9 +3,8 @@
 //! Each completed course has a schedule entry for its deletion time. When the entry runs, it checks the retention rule
 //! again, because the rule may have changed. After a backup is restored, an overdue entry runs immediately.
 
-use lectern_proto::internal::v1::{
-    CourseRecord, CourseRetentionRecord, ScheduleRecord, ScheduledRetention, schedule_record::What,
-};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, ScheduleRecord, ScheduledRetention};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -13,7 +12,7 @@ use crate::records::retention;
 use crate::rules::audit::{self, Entry};
 use crate::rules::{deletion, schedule};
 use crate::store::keys::key1;
-use crate::store::words::trail;
+use crate::store::phrases::trail;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The number of courses to reschedule per batch after the cluster-wide retention rule changes.

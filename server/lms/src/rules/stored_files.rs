@@ -8,9 +8,8 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::{
-    FileRecord, FileUse, ScheduleRecord, UploadChunkRecord, UploadRecord, schedule_record::What,
-};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{FileRecord, FileUse, ScheduleRecord, UploadChunkRecord, UploadRecord};
 use lectern_proto::v1::FileDeclaration;
 
 use crate::access::context::Tx;
@@ -18,9 +17,9 @@ use crate::records::file_tree::{chunk_count, merge};
 use crate::records::upload;
 use crate::rules::{schedule, usage};
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::{self, Table};
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreError, StoreExt, StoreResult};
 
 /// Ends an upload session and turns it into stored files that belong to `used_by_id`.

@@ -1,5 +1,5 @@
 //! Records an explicit choice of which attempt counts, and clears the choice when a new attempt arrives. If there is no
-//! such choice, `settle.rs` selects the attempt.
+//! such choice, `settle/` selects the attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};

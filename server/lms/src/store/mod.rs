@@ -12,13 +12,13 @@ pub mod memo;
 pub mod memory;
 pub(crate) mod overlay;
 pub(crate) mod paging;
+pub mod phrases;
 pub(crate) mod refusal;
 pub mod shapes;
 pub(crate) mod tables;
 #[cfg(test)]
 mod test_probe;
 pub mod validate;
-pub mod words;
 
 use prost::Message;
 

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{self as internal, RowProblem, Words};
 
-use crate::store::words::{self, Value};
-use crate::store::{StoreError, levels};
+use crate::store::phrases::Value;
+use crate::store::{StoreError, levels, phrases};
 
 macro_rules! reasons {
     ($($(#[doc = $doc:literal])* $name:ident = $text:literal, $code:expr;)*) => {
@@ -127,7 +127,7 @@ impl Refusal {
     /// Creates a refusal with a free-form message.
     ///
     /// Use this only for refusals that are never stored in the state. Commands must use the predefined refusals in
-    /// `store/words/because/`.
+    /// `store/phrases/because/`.
     pub fn new(reason: Reason, message: impl Into<String>) -> Self {
         Self::because(reason, message.into().to_words())
     }
@@ -139,7 +139,7 @@ impl Refusal {
 
     /// Renders the human-readable message.
     pub fn message(&self) -> String {
-        words::render(&self.words)
+        phrases::render(&self.words)
     }
 
     /// Adds a metadata entry, truncating the value if it is too long.
@@ -172,7 +172,7 @@ impl Refusal {
         if feature_level >= levels::PHRASES {
             return self.to_proto();
         }
-        let message = |words: &Words| words::render_legacy(words);
+        let message = |words: &Words| phrases::render_legacy(words);
         let rows = self.rows.iter().map(|row| RowProblem {
             line: row.line,
             subject: row.subject.clone(),

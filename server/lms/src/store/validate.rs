@@ -3,8 +3,8 @@
 use unicode_normalization::UnicodeNormalization;
 
 use crate::store::limits;
+use crate::store::phrases::{Value, because};
 use crate::store::refusal::{Refusal, Result, refuse};
-use crate::store::words::{Value, because};
 
 /// Validates a slug: 1 to 40 characters from `a-z`, `0-9` and `-`, not starting with `-`.
 pub fn slug(field: &(impl Value + ?Sized), text: &str) -> Result<()> {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use lectern_cli::Session;
+use lectern_session::Session;
 use lectern_student::simulation::{Observation, Simulation};
 
 use super::old_program::OldProgram;

@@ -5,8 +5,8 @@ use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use lectern_cli::Session;
 use lectern_client::{Client, Dirs, Overrides, Profiles, Secret};
+use lectern_session::Session;
 use lectern_student::simulation::Observation;
 use tokio::sync::watch;
 

@@ -3,8 +3,8 @@
 use lectern_proto::{POINT, v1};
 
 use super::person;
-use crate::commands::checker::RerunStatus;
-use crate::commands::similar::{Comparison, LineRange, ListedPair, Pair, PairDetails, Passage};
+use crate::autograding::command::RerunStatus;
+use crate::grading::similar::{Comparison, LineRange, ListedPair, Pair, PairDetails, Passage};
 use crate::rule_change::Impact;
 
 /// Returns test results for two attempts by one student, and for another student whose tests couldn't be run.

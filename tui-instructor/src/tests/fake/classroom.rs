@@ -4,7 +4,7 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{self, ExamineeState};
 
 use super::NOW;
-use crate::effects::{Change, Made};
+use crate::app::effects::{Change, Made};
 
 /// Returns each sample student with their sections. There are no students unless `busy` is true.
 fn students(busy: bool) -> impl Iterator<Item = (Option<v1::PersonRef>, Vec<String>)> {

@@ -4,17 +4,17 @@ use lectern_proto::v1;
 
 use super::data::{allowances, assignments, gradebook, library, people, statistics, thread};
 use super::{DAY, HOUR, NOW};
-use crate::commands::student::StudentReport;
-use crate::effects::{Agenda, Charts, Directory};
-use crate::model::AssignmentRef;
+use crate::app::effects::{Agenda, Charts, Directory};
+use crate::app::model::AssignmentRef;
+use crate::people::student::StudentReport;
 
 /// Returns a course's agenda. Only cs101 has assignments.
-pub(super) fn agenda(course: &str, busy: bool) -> Agenda {
+pub fn agenda(course: &str, busy: bool) -> Agenda {
     if busy && course == "cs101" { Agenda { assignments: assignments(), time_requests: 1 } } else { Agenda::default() }
 }
 
 /// Returns an assignment's charts. Only hw1 has submissions.
-pub(super) fn charts(hw: &AssignmentRef) -> Charts {
+pub fn charts(hw: &AssignmentRef) -> Charts {
     if hw.assignment != "hw1" {
         return Charts { activity: Some(v1::GetActivityResponse::default()), ..Charts::default() };
     }
@@ -30,7 +30,7 @@ pub(super) fn charts(hw: &AssignmentRef) -> Charts {
     Charts { statistics: statistics(hw), activity: Some(activity) }
 }
 
-pub(super) fn directory(course: &str, students: usize) -> Directory {
+pub fn directory(course: &str, students: usize) -> Directory {
     if course != "cs101" {
         return Directory::default();
     }
@@ -42,7 +42,7 @@ pub(super) fn directory(course: &str, students: usize) -> Directory {
 }
 
 /// Returns the report on the student Ada, who enrolled after hw1 and hw2 were due and has an extension for hw5.
-pub(super) fn student(busy: bool) -> StudentReport {
+pub fn student(busy: bool) -> StudentReport {
     if !busy {
         return StudentReport::default();
     }

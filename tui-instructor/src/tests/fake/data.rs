@@ -4,9 +4,9 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::shared::material;
 
 use super::{DAY, HOUR, NOW};
-use crate::commands::whole_course::CopyOptions;
-use crate::effects::{Change, Preview, Work};
-use crate::model::AssignmentRef;
+use crate::app::effects::{Change, Preview, Work};
+use crate::app::model::AssignmentRef;
+use crate::courses::folder::CopyOptions;
 
 const NAMES: [&str; 8] = [
     "Ada Lovelace",
@@ -60,7 +60,7 @@ pub fn grade_from_request(request: &v1::SetGradeRequest) -> v1::Grade {
     }
 }
 
-pub(super) fn home(busy: bool) -> v1::GetHomeResponse {
+pub fn home(busy: bool) -> v1::GetHomeResponse {
     let course = |slug: &str, title: &str, needs_grading: u32, kind: v1::EnrollmentType| v1::HomeCourse {
         slug: slug.into(),
         code: slug.to_uppercase(),
@@ -90,7 +90,7 @@ pub(super) fn home(busy: bool) -> v1::GetHomeResponse {
     v1::GetHomeResponse { now_ms: NOW, courses, closed, ..Default::default() }
 }
 
-pub(super) fn course() -> v1::Course {
+pub fn course() -> v1::Course {
     v1::Course {
         course_id: "c1".into(),
         slug: "cs101".into(),
@@ -106,7 +106,7 @@ pub(super) fn course() -> v1::Course {
     }
 }
 
-pub(super) fn assignments() -> Vec<v1::Assignment> {
+pub fn assignments() -> Vec<v1::Assignment> {
     let assignment = |number: i64, slug: &str, title: &str, points: i64, needs_grading: u32| v1::Assignment {
         assignment_id: format!("a{number}"),
         course_id: "c1".into(),
@@ -139,7 +139,7 @@ pub(super) fn assignments() -> Vec<v1::Assignment> {
     ]
 }
 
-pub(super) fn people(students: usize) -> Vec<v1::Enrollment> {
+pub fn people(students: usize) -> Vec<v1::Enrollment> {
     let staff = v1::Enrollment {
         person: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
         r#type: v1::EnrollmentType::Instructor.into(),
@@ -159,7 +159,7 @@ pub(super) fn people(students: usize) -> Vec<v1::Enrollment> {
     std::iter::once(staff).chain((0..students).map(student)).collect()
 }
 
-pub(super) fn join_codes() -> Vec<v1::JoinCode> {
+pub fn join_codes() -> Vec<v1::JoinCode> {
     let code = |number, label: &str, works| v1::JoinCode {
         number,
         label: label.into(),
@@ -173,7 +173,7 @@ pub(super) fn join_codes() -> Vec<v1::JoinCode> {
     vec![code(2, "latecomers", true), code(1, "first lecture", false)]
 }
 
-pub(super) fn tokens() -> Vec<v1::Token> {
+pub fn tokens() -> Vec<v1::Token> {
     let token = |id: &str, name: &str, current| v1::Token {
         token_id: id.into(),
         name: name.into(),
@@ -185,7 +185,7 @@ pub(super) fn tokens() -> Vec<v1::Token> {
     vec![token("t1", "laptop", true), token("t2", "grading script", false)]
 }
 
-pub(super) fn terms() -> Vec<v1::Term> {
+pub fn terms() -> Vec<v1::Term> {
     let term = |id: &str, name: &str, from: i64| v1::Term {
         term_id: id.into(),
         name: name.into(),
@@ -195,7 +195,7 @@ pub(super) fn terms() -> Vec<v1::Term> {
     vec![term("t1", "Spring 2026", -240), term("t2", "Autumn 2026", -80)]
 }
 
-pub(super) fn work(user: &str) -> Work {
+pub fn work(user: &str) -> Work {
     if user == person(5).username {
         return Work::default();
     }
@@ -217,7 +217,7 @@ pub(super) fn work(user: &str) -> Work {
 pub const PAGE_SIZE: usize = 50;
 
 /// Returns one page of the gradebook. The page token is the index of the page's first student.
-pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookResponse {
+pub fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookResponse {
     let column = |slug: &str, points: i64| v1::GradebookColumn {
         assignment_id: slug.into(),
         slug: slug.into(),
@@ -262,12 +262,12 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
     }
 }
 
-pub(super) fn allowances() -> v1::StudentAllowances {
+pub fn allowances() -> v1::StudentAllowances {
     let balance = v1::AllowanceBalance { name: "late-days".into(), units: 3, extra: 0, left: 1 };
     v1::StudentAllowances { student: Some(person(0)), allowances: vec![balance] }
 }
 
-pub(super) fn time_request() -> v1::TimeRequest {
+pub fn time_request() -> v1::TimeRequest {
     v1::TimeRequest {
         course_slug: "cs101".into(),
         assignment_slug: "hw1".into(),
@@ -279,7 +279,7 @@ pub(super) fn time_request() -> v1::TimeRequest {
     }
 }
 
-pub(super) fn regrades() -> Vec<v1::Thread> {
+pub fn regrades() -> Vec<v1::Thread> {
     let request = |number: u64, criterion: &str, regrade: v1::Regrade| v1::Thread {
         course_slug: "cs101".into(),
         number,
@@ -310,7 +310,7 @@ pub(super) fn regrades() -> Vec<v1::Thread> {
     ]
 }
 
-pub(super) fn grade_changes() -> Vec<v1::PastGradeChange> {
+pub fn grade_changes() -> Vec<v1::PastGradeChange> {
     let change = |hours_ago: i64, what: &str, grades, undone: bool| v1::PastGradeChange {
         change_id: format!("b{hours_ago}"),
         at_ms: NOW - hours_ago * HOUR,
@@ -322,7 +322,7 @@ pub(super) fn grade_changes() -> Vec<v1::PastGradeChange> {
     vec![change(1, "hw1: scaled, the highest is 10", 18, false), change(20, "imported from a file: hw1, hw2", 31, true)]
 }
 
-pub(super) fn policy() -> v1::GetGradingPolicyResponse {
+pub fn policy() -> v1::GetGradingPolicyResponse {
     let group = |id: &str, slug: &str, name: &str, weight, drop_lowest| v1::AssignmentGroup {
         group_id: id.into(),
         slug: slug.into(),
@@ -345,7 +345,7 @@ pub(super) fn policy() -> v1::GetGradingPolicyResponse {
 /// Returns statistics for the assignment, or for the whole course if `hw.assignment` is empty.
 ///
 /// Course values are in hundredths of a percent. Assignment values are scores out of 10 points.
-pub(super) fn statistics(hw: &AssignmentRef) -> v1::GetStatisticsResponse {
+pub fn statistics(hw: &AssignmentRef) -> v1::GetStatisticsResponse {
     let unit = if hw.assignment.is_empty() { 1 } else { 10 };
     v1::GetStatisticsResponse {
         students: 20,
@@ -372,7 +372,7 @@ fn grade_cell(student: usize, column: usize) -> v1::GradebookCell {
     }
 }
 
-pub(super) fn late_work_requests() -> Vec<v1::ExtensionRequest> {
+pub fn late_work_requests() -> Vec<v1::ExtensionRequest> {
     let request = |student: usize, state: v1::ExtensionState| v1::ExtensionRequest {
         request_id: format!("r{student}"),
         course_slug: "cs101".into(),
@@ -387,7 +387,7 @@ pub(super) fn late_work_requests() -> Vec<v1::ExtensionRequest> {
     vec![request(1, v1::ExtensionState::Pending), request(2, v1::ExtensionState::Accepted)]
 }
 
-pub(super) fn audit() -> Vec<v1::AuditEntry> {
+pub fn audit() -> Vec<v1::AuditEntry> {
     let entry = |hours_ago: i64, action: &str, before: &str, after: &str, reason: &str| v1::AuditEntry {
         audit_id: format!("e{hours_ago}"),
         at_ms: NOW - hours_ago * HOUR,
@@ -405,7 +405,7 @@ pub(super) fn audit() -> Vec<v1::AuditEntry> {
     ]
 }
 
-pub(super) fn accesses() -> Vec<v1::Access> {
+pub fn accesses() -> Vec<v1::Access> {
     let access = |hours_ago: i64, student: usize| v1::Access {
         reader: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
         student: Some(person(student)),
@@ -417,7 +417,7 @@ pub(super) fn accesses() -> Vec<v1::Access> {
     vec![access(1, 0), access(26, 3)]
 }
 
-pub(super) fn accounts() -> Vec<v1::User> {
+pub fn accounts() -> Vec<v1::User> {
     let user = |index: usize, state: v1::UserState| v1::User {
         user_id: person(index).user_id,
         username: person(index).username,
@@ -432,7 +432,7 @@ pub(super) fn accounts() -> Vec<v1::User> {
 }
 
 /// Returns the preview of a course copy.
-pub(super) fn copy_preview(request: &CopyOptions) -> Preview {
+pub fn copy_preview(request: &CopyOptions) -> Preview {
     let row = v1::ImportRow {
         action: v1::ImportAction::Create.into(),
         subject: "hw1".into(),
@@ -442,7 +442,7 @@ pub(super) fn copy_preview(request: &CopyOptions) -> Preview {
     Preview { change: Change::CopyCourse(request.clone()), rows: vec![row], counts: vec![(1, "assignments")] }
 }
 
-pub(super) fn roster_preview() -> Preview {
+pub fn roster_preview() -> Preview {
     let row = |line: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
         line,
         action: action.into(),
@@ -464,7 +464,7 @@ pub(super) fn roster_preview() -> Preview {
     }
 }
 
-pub(super) fn thread() -> v1::Thread {
+pub fn thread() -> v1::Thread {
     v1::Thread {
         thread_id: "t1".into(),
         course_slug: "cs101".into(),
@@ -482,7 +482,7 @@ pub(super) fn thread() -> v1::Thread {
     }
 }
 
-pub(super) fn announcement() -> v1::Announcement {
+pub fn announcement() -> v1::Announcement {
     v1::Announcement {
         announcement_id: "n1".into(),
         course_slug: "cs101".into(),
@@ -495,13 +495,13 @@ pub(super) fn announcement() -> v1::Announcement {
     }
 }
 
-pub(super) fn openings() -> Vec<v1::Opening> {
+pub fn openings() -> Vec<v1::Opening> {
     let opening =
         |student: usize, hours: i64| v1::Opening { student: Some(person(student)), opened_at_ms: NOW - hours * HOUR };
     vec![opening(0, 50), opening(1, 3), opening(2, 26)]
 }
 
-pub(super) fn library() -> material::Library {
+pub fn library() -> material::Library {
     let module = |id: &str, name: &str, release| v1::Module {
         module_id: id.into(),
         name: name.into(),

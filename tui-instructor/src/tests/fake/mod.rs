@@ -2,35 +2,33 @@
 //! determines how the cluster responds.
 
 pub mod checks;
-mod classroom;
-mod daily;
-mod data;
-mod dates;
-mod formulas;
-mod quizzes;
-mod rubrics;
-mod teams;
+pub mod classroom;
+pub mod daily;
+pub mod data;
+pub mod dates;
+pub mod formulas;
+pub mod quizzes;
+pub mod rubrics;
+pub mod teams;
 
 use lectern_client::WatchItem;
 use lectern_extract::Notebook;
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::program::Change as Changed;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
+use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
+use crate::app::model::{AssignmentRef, WorkRef};
+use crate::assignments::builder::blueprint::Blueprint;
+use crate::autograding::command::RerunStatus;
+use crate::grading::marking::grade_drafts::Drafts;
+use crate::grading::similar::Comparison;
+use crate::grading::submissions::diff::{Base, Diff, FileDiff};
+use crate::results::final_grades::{Posted, Report, Sources};
 use data::{
     accounts, announcement, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests,
     library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
 };
-
-use crate::builder::blueprint::Blueprint;
-use crate::commands::checker::RerunStatus;
-use crate::commands::similar::Comparison;
-use crate::diff::{Base, Diff, FileDiff};
-use crate::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
-use crate::end_of_term::{Posted, Report, Sources};
-use crate::grade_drafts::Drafts;
-use crate::model::{AssignmentRef, WorkRef};
 use teams::{team_sets, teams};
 
 pub use data::{PAGE_SIZE, grade_from_request, me, person};
@@ -80,7 +78,43 @@ pub struct Fake {
     pub notebook: Option<Notebook>,
 }
 
+/// An operation that waits for the fake cluster's answer.
+pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
+
+/// Each feature's tests answer that feature's operations.
+const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
+
+fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &crate::people::roster::Roster| fake.if_busy(|| people(fake.students)));
+    call.query(|_: &crate::results::policy::Policy| fake.if_busy(policy));
+    call.query(|_: &crate::courses::course::Course| course());
+    call.query(|_: &crate::assignments::assignment::Assignment| assignments().remove(0));
+    call.query(|_: &crate::assignments::assignment::Assignments| fake.if_busy(assignments));
+    call.query(|_: &crate::grading::rubrics::Rubric| fake.if_busy(|| fake.rubric.rubric.clone()));
+    call.query(|_: &crate::deadlines::extensions::Extensions| fake.if_busy(dates::overrides));
+}
+
+impl lectern_tui_kit::testkit::FakeServer<crate::app::Instructor> for Fake {
+    fn operation(&mut self, call: &mut Call<'_>) {
+        assert!(!crate::rule_change::is_unreviewed(call.operation), "{:?} needs `Reviewed`", call.operation);
+        match self.scenario {
+            Scenario::Silent => {}
+            Scenario::Down => call.fail(unreachable_failure()),
+            Scenario::Empty | Scenario::Busy => FEATURES.iter().for_each(|answer| answer(call, self)),
+        }
+    }
+
+    fn effect(&mut self, effect: &Effect) -> Option<Vec<Message>> {
+        self.answer(effect)
+    }
+}
+
 impl Fake {
+    /// Returns sample data in a running course, and an empty value in a new cluster.
+    pub fn if_busy<T: Default>(&self, sample: impl FnOnce() -> T) -> T {
+        if self.scenario == Scenario::Busy { sample() } else { T::default() }
+    }
+
     /// Creates a fake cluster with twenty students.
     pub fn new(scenario: Scenario) -> Self {
         let (grades, changes) = (Vec::new(), Vec::new());
@@ -260,7 +294,7 @@ impl Fake {
             }
             Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copy_preview(wanted))),
             Read::Preview(_) => Message::Preview(Ok(roster_preview())),
-            Read::LateRules(course) => Message::LateRules(Ok(Box::new(crate::model::late_rules::LateRules {
+            Read::LateRules(course) => Message::LateRules(Ok(Box::new(crate::deadlines::late_rules::LateRules {
                 course: course.clone(),
                 grading: policy(),
                 assignments: assignments(),
@@ -716,6 +750,6 @@ pub fn unreachable_failure() -> Failure {
 }
 
 /// Returns a server event of the given kind for the sample course.
-pub fn event(kind: v1::EventKind) -> Changed {
+pub fn event(kind: v1::EventKind) -> WatchItem {
     WatchItem::Event(v1::WatchEvent { index: 1, kind: kind.into(), course_id: "c1".into(), ..Default::default() })
 }

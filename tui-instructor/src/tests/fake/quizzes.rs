@@ -4,7 +4,7 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, QuizAttemptState};
 use lectern_proto::{POINT, v1};
 
 use super::{HOUR, NOW, person};
-use crate::effects::{Change, Preview, QuizResults};
+use crate::app::effects::{Change, Preview, QuizResults};
 
 /// Returns three questions: one multiple-choice, one numeric and one short-text.
 pub fn items() -> Vec<v1::Item> {

@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 
 use super::person;
-use crate::effects::{Change, Preview};
+use crate::app::effects::{Change, Preview};
 
 /// Returns two team sets: one assigned by staff and one with self sign-up.
 pub fn team_sets() -> Vec<v1::TeamSet> {

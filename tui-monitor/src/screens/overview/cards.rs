@@ -10,7 +10,7 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
 use crate::model::{Live, Row};
-use crate::screens::words;
+use crate::screens::labels;
 
 const MIN_WIDTH: u16 = 20;
 /// The heights of a card without and with the lines about its machine.
@@ -49,7 +49,7 @@ pub fn view(row: &Row, live: &Live, is_selected: bool, area: Rect, canvas: &mut 
     let margin = u16::from(area.width >= MIN_WIDTH + 4);
     let inner = Rect { x: inner.x + margin, width: inner.width - 2 * margin, ..inner };
     let card = Card { row, live, width: inner.width.into(), ctx };
-    let ping = Span::styled(row.round_trip_us.map(words::latency).unwrap_or_default(), ctx.theme.dim);
+    let ping = Span::styled(row.round_trip_us.map(labels::latency).unwrap_or_default(), ctx.theme.dim);
     let mut lines = vec![card.spread(card.role(), ping)];
     lines.extend(row.status.iter().flat_map(|status| [card.log(status), card.replication(status)]));
     lines.push(Line::styled(text::clean(&row.address), ctx.theme.dim));
@@ -70,7 +70,7 @@ struct Card<'a> {
 
 impl Card<'_> {
     fn role(&self) -> Span<'static> {
-        let role = words::role(self.row, self.ctx);
+        let role = labels::role(self.row, self.ctx);
         let badge =
             |label: &str, style: Style| Span::styled(format!(" {label} "), style.add_modifier(Modifier::REVERSED));
         match self.row.answered_at_ms {
@@ -134,11 +134,11 @@ impl Card<'_> {
         [
             self.meter("disk", used, status.disk_total_bytes, &free, theme.key),
             fact("memory", Some(text::size(status.resident_bytes)), theme.text),
-            fact("log sync", status.log_sync_p50_us.map(words::latency), theme.text),
+            fact("log sync", status.log_sync_p50_us.map(labels::latency), theme.text),
             fact(
                 "clock",
-                offset.map(words::clock),
-                if offset.is_some_and(words::clock_is_off) { theme.bad } else { theme.text },
+                offset.map(labels::clock),
+                if offset.is_some_and(labels::clock_is_off) { theme.bad } else { theme.text },
             ),
         ]
     }

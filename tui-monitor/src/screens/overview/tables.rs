@@ -7,7 +7,7 @@ use ratatui::text::Line;
 
 use crate::events::Event;
 use crate::model::Row;
-use crate::screens::words;
+use crate::screens::labels;
 
 /// Returns a table cell with a value from the node's own status, or a dash if the node is unreachable.
 fn fact(row: &Row, ctx: &RenderContext, fact: impl Fn(&lectern_proto::v1::NodeStatus) -> String) -> Line<'static> {
@@ -20,7 +20,7 @@ pub fn nodes_table() -> Table<Row> {
         |row: &Row, ctx: &RenderContext| row.number.map_or(ctx.glyphs.dash.to_owned(), |number| number.to_string());
     let columns = vec![
         Column::new("node", Width::Fixed(4), move |row: &Row, ctx: &RenderContext| Line::raw(number(row, ctx))).right(),
-        Column::new("role", Width::Fill(1), |row: &Row, ctx: &RenderContext| Line::from(words::role(row, ctx)))
+        Column::new("role", Width::Fill(1), |row: &Row, ctx: &RenderContext| Line::from(labels::role(row, ctx)))
             .min_width(18),
         Column::new("address", Width::Fixed(18), |row: &Row, _| Line::raw(row.address.clone())).drop_order(6),
         Column::new("term", Width::Fixed(5), |row: &Row, ctx: &RenderContext| {
@@ -40,7 +40,7 @@ pub fn nodes_table() -> Table<Row> {
         .drop_order(4),
         Column::new("behind", Width::Fixed(12), |row: &Row, ctx: &RenderContext| {
             match row.behind.filter(|_| row.reachable) {
-                Some(behind) => words::lag(behind, ctx),
+                Some(behind) => labels::lag(behind, ctx),
                 None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
             }
         }),
@@ -56,14 +56,14 @@ pub fn nodes_table() -> Table<Row> {
         .drop_order(8),
         Column::new("clock", Width::Fixed(8), clock_cell).right().drop_order(9),
         Column::new("ping", Width::Fixed(7), |row: &Row, ctx: &RenderContext| match row.round_trip_us {
-            Some(us) => Line::raw(words::latency(us)),
+            Some(us) => Line::raw(labels::latency(us)),
             None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right()
         .drop_order(5),
         Column::new("answered", Width::Fixed(14), |row: &Row, ctx: &RenderContext| {
             let style = if row.reachable { ctx.theme.good } else { ctx.theme.bad };
-            Line::styled(words::answered(row, ctx.now_ms), style)
+            Line::styled(labels::answered(row, ctx.now_ms), style)
         })
         .drop_order(1),
     ];
@@ -73,8 +73,8 @@ pub fn nodes_table() -> Table<Row> {
 fn clock_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
     let offset = row.status.as_ref().filter(|_| row.reachable).and_then(|status| status.clock_offset_seconds);
     match offset {
-        Some(seconds) if words::clock_is_off(seconds) => Line::styled(words::clock(seconds), ctx.theme.bad),
-        Some(seconds) => Line::raw(words::clock(seconds)),
+        Some(seconds) if labels::clock_is_off(seconds) => Line::styled(labels::clock(seconds), ctx.theme.bad),
+        Some(seconds) => Line::raw(labels::clock(seconds)),
         None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
     }
 }
@@ -85,7 +85,7 @@ pub fn log_table() -> Table<Event> {
             Line::styled(ctx.time_of_day(event.at_ms), ctx.theme.dim)
         }),
         Column::new("event", Width::Fill(1), |event: &Event, ctx: &RenderContext| {
-            Line::styled(event.description(), words::event_style(event, ctx))
+            Line::styled(event.description(), labels::event_style(event, ctx))
         }),
     ];
     let key = |event: &Event| format!("{} {}", event.at_ms, event.description());

@@ -9,7 +9,7 @@ use ratatui::text::{Line, Span};
 
 use super::{Overview, Pane, cards};
 use crate::model::{Live, Row};
-use crate::screens::{findings, timeline, words};
+use crate::screens::{findings, labels, timeline};
 
 /// The least height of the log: its frame, its heading and two events.
 const MIN_LOG_HEIGHT: u16 = 5;
@@ -111,24 +111,24 @@ fn header_lines(live: &Live, area: Rect, ctx: &RenderContext) -> Vec<Line<'stati
     /// The maximum number of notices of each kind in the header. The event log lists all notices.
     const MAX_NOTICES: usize = 3;
     let max_changes = if area.height >= TALL { live.cluster.nodes.len() } else { MAX_NOTICES };
-    let (sentence, style) = words::headline(live, ctx);
+    let (sentence, style) = labels::headline(live, ctx);
     let lines = text::wrapped(&sentence, area.width, style);
     let joint = live.cluster.membership.as_ref().is_some_and(|membership| membership.joint);
-    let joint = joint.then(|| Line::styled(words::JOINT_CONSENSUS_NOTICE, ctx.theme.info));
+    let joint = joint.then(|| Line::styled(labels::JOINT_CONSENSUS_NOTICE, ctx.theme.info));
     let next = live
         .pending_changes()
         .into_iter()
         .take(max_changes)
-        .map(|(number, degraded, next)| words::next_change(number, degraded, next, ctx));
+        .map(|(number, degraded, next)| labels::next_change(number, degraded, next, ctx));
     let notices = live.notices().take(MAX_NOTICES).flat_map(|(number, notice)| {
         let message = format!("node {number}: {}", text::clean(notice));
         warning_lines(&message, area, ctx)
     });
     let outside = live.cluster.outside.iter().take(MAX_NOTICES);
     let outside =
-        outside.flat_map(|(number, address)| warning_lines(&words::non_member_warning(*number, address), area, ctx));
+        outside.flat_map(|(number, address)| warning_lines(&labels::non_member_warning(*number, address), area, ctx));
     let transfers = live.transfers().take(MAX_NOTICES).map(|(number, transfer)| {
-        Line::styled(format!("  node {number} {}", words::snapshot(transfer)), ctx.theme.info)
+        Line::styled(format!("  node {number} {}", labels::snapshot(transfer)), ctx.theme.info)
     });
     lines.chain(joint).chain(next).chain(notices).chain(outside).chain(transfers).collect()
 }
@@ -157,7 +157,7 @@ fn view_graphs(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     if live.commits.has_samples() {
         graphs.push(latency("commit, median", &live.commits, MIN_SCALE_COMMIT_US));
     }
-    graphs.push(latency("leader ping", &live.leader_round_trips, words::MIN_SCALE_ROUND_TRIP_US));
+    graphs.push(latency("leader ping", &live.leader_round_trips, labels::MIN_SCALE_ROUND_TRIP_US));
     graphs.truncate(usize::from(area.width / MIN_GRAPH_WIDTH).max(1));
     // Text without a frame needs a margin.
     let spacing = if canvas.ctx.plain { 2 } else { 0 };

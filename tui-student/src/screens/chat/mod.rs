@@ -8,18 +8,21 @@ mod quiz;
 mod view;
 
 use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_client::WatchItem;
 use lectern_diagnosis::{SourceFile, TestQuestion};
 use lectern_proto::v1::{self, AskedOf};
 use lectern_tui_kit::action::{Action, PAGE_DOWN, PAGE_UP, Scope};
 use lectern_tui_kit::mutation::Mutation;
-use lectern_tui_kit::program::{Change, concerns};
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::{Failure, Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{self, ChangeResult};
-use lectern_tui_kit::shared::{self, material::ReaderScreen};
+use lectern_tui_kit::shared::material::ReaderScreen;
 use lectern_tui_kit::subject::{FailedTest, Subject};
-use lectern_tui_kit::widgets::{editor::Editor, scroll::Scroll};
+use lectern_tui_kit::widgets::editor::Editor;
+use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 
 use self::dialogue::Dialogue;
@@ -88,7 +91,7 @@ impl Chat {
             None => discussion::Change::Ask(v1::CreateThreadRequest {
                 course,
                 assignment: self.subject.assignment.clone(),
-                title: lectern_cli::tutor::title(&body),
+                title: lectern_cli::messages::tutor::title(&body),
                 body,
                 visibility: v1::ThreadVisibility::Private.into(),
                 asked_of: AskedOf::Tutor.into(),
@@ -291,7 +294,7 @@ impl Screen<Student> for Chat {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if let Some(dialogue) = self.dialogue.as_mut().filter(|_| concerns(change, None, &[v1::EventKind::Thread])) {
             dialogue.load(cx);
         }

@@ -6,10 +6,11 @@
 mod saving;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
 use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::program::{Change, KitAnswer, concerns};
+use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, KitWork, Screen, Tone, Unsaved};
@@ -20,13 +21,12 @@ use ratatui::text::{Line, Span};
 
 use crate::actions::{DRAFT_SCOPE, EXTERNAL_EDITOR, SHOW_VERSIONS, SUBMIT_DRAFT, TYPE};
 use crate::effects::{Effect, Message};
+use crate::labels;
 use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
 use crate::screens::history::History;
 use crate::screens::submit::SubmitScreen;
 use crate::screens::version::Version;
-use crate::words;
-
 use saving::{Local, Remote};
 
 /// The maximum text size if the assignment sets no limit.
@@ -155,7 +155,7 @@ impl Draft {
     fn state_lines(&self, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
         let (local, remote) = (self.local_status(canvas), self.remote_status(canvas));
         // Hide the local status from guests, whose local copy is deleted when they disconnect.
-        let local = (!lectern_cli::guest::is_on()).then(|| Line::from(local));
+        let local = (!lectern_session::guest::is_on()).then(|| Line::from(local));
         let mut lines = canvas.ctx.facts(local.into_iter().chain([Line::from(remote)]), width);
         if let Some(other) = self.remote.other {
             let message = format!("{other} is kept, too. Press ctrl-t to see it.");
@@ -327,7 +327,7 @@ impl Screen<Student> for Draft {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if concerns(change, None, &[v1::EventKind::Draft]) {
             self.on_remote_changed(change, cx);
         }
@@ -335,7 +335,7 @@ impl Screen<Student> for Draft {
 
     /// Warns a guest if saving to the server failed, because guests have no local draft after they disconnect.
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        (lectern_cli::guest::is_on() && self.remote.failure.is_some()).then(|| Unsaved::Typed("your draft".into()))
+        (lectern_session::guest::is_on() && self.remote.failure.is_some()).then(|| Unsaved::Typed("your draft".into()))
     }
 
     fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
@@ -355,7 +355,7 @@ impl Screen<Student> for Draft {
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        let due = model.assignment(&self.assignment_ref).and_then(words::effective_due_date)?;
+        let due = model.assignment(&self.assignment_ref).and_then(labels::effective_due_date)?;
         Some(text::relative_time_changes_at(due, now_ms))
     }
 
@@ -364,7 +364,7 @@ impl Screen<Student> for Draft {
         let rows = u16::try_from(states.len()).unwrap_or(u16::MAX).min(area.height / 2);
         let body = Rect { height: area.height - rows, ..area };
         let assignment = model.assignment(&self.assignment_ref);
-        let title = match assignment.and_then(words::effective_due_date) {
+        let title = match assignment.and_then(labels::effective_due_date) {
             Some(due) => format!("{}, due {}", self.assignment_ref, canvas.ctx.relative_time(due)),
             None => self.assignment_ref.to_string(),
         };

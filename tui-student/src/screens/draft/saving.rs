@@ -1,9 +1,8 @@
 //! Saves the draft locally on every edit, and on the server shortly after. Also reconciles the draft with versions from
 //! other devices.
 
-use lectern_client::new_key;
+use lectern_client::{WatchItem, new_key};
 use lectern_proto::v1;
-use lectern_tui_kit::program::Change;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{Cx, Screen as _, Tone};
 
@@ -44,7 +43,7 @@ pub(super) struct Remote {
     pub(super) saving: Option<Saving>,
     echoes: Echoes,
     /// The events that arrived during the save in flight. Its response tells which of them is its echo.
-    early_events: Vec<Change>,
+    early_events: Vec<WatchItem>,
     /// The transient error that is delaying the save in flight.
     pub(super) retry_error: Option<Failure>,
     /// The error from the last failed load or save.
@@ -133,7 +132,7 @@ impl Draft {
     }
 
     /// Reloads the server's draft, unless this screen made the change.
-    pub(super) fn on_remote_changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    pub(super) fn on_remote_changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if self.remote.saving.is_some() {
             self.remote.early_events.push(change.clone());
         } else if !self.remote.echoes.take(change) {
@@ -252,7 +251,7 @@ impl Draft {
                 self.remote.other = Some(OtherVersion::Revision(before));
             }
             if !first || had_text {
-                let who = crate::words::saved_by(draft);
+                let who = crate::labels::saved_by(draft);
                 let message = format!("{who} saved a newer version. Press ctrl-t for earlier ones.");
                 cx.toast(Tone::Plain, message);
             }

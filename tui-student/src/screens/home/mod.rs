@@ -11,13 +11,13 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_cli::home::deadline;
+use lectern_cli::courses::home::deadline;
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::{Change, concerns};
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
@@ -279,7 +279,7 @@ impl Home {
     }
 
     fn ask_to_sign_out(&mut self, cx: &mut Cx<'_, Student>) {
-        let drafts = if lectern_cli::guest::is_on() {
+        let drafts = if lectern_session::guest::is_on() {
             "Drafts stay on the server."
         } else {
             "Drafts stay on this machine and on the server."
@@ -593,7 +593,7 @@ impl Screen<Student> for Home {
         self.invitation_reply.confirmed(request, cx);
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         let kind = if let WatchItem::Event(event) = change { Some(event.kind()) } else { None };
         if kind.is_none_or(|kind| kind == v1::EventKind::Assignment) {
             self.requested_courses.clear();
@@ -604,8 +604,8 @@ impl Screen<Student> for Home {
     }
 
     /// Other screens take the list of courses from the home.
-    fn needs_while_hidden(&self, change: &Change, _model: &Model) -> bool {
-        matches!(change, Change::Event(_))
+    fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
+        matches!(change, WatchItem::Event(_))
             && concerns(change, None, &[v1::EventKind::Course, v1::EventKind::Enrollment])
     }
 

@@ -1,9 +1,9 @@
 //! The preview of the selected row on the home screen.
 
-use lectern_cli::format::percent;
-use lectern_cli::home::deadline;
+use lectern_cli::courses::home::deadline;
 use lectern_grading::Percent;
 use lectern_proto::v1;
+use lectern_text::format::percent;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::text;
@@ -12,8 +12,8 @@ use lectern_tui_kit::widgets::preview::Preview;
 use ratatui::text::{Line, Span};
 
 use super::task::Task;
+use crate::labels;
 use crate::model::Model;
-use crate::words;
 
 /// The width of a progress bar, in columns.
 const BAR_WIDTH: u8 = 12;
@@ -22,7 +22,7 @@ const BAR_WIDTH: u8 = 12;
 pub fn for_task(task: &Task, model: &Model, width: u16, ctx: &RenderContext) -> Preview {
     let item = &task.item;
     let due = deadline(item).map_or_else(|| "no due date".into(), |at| format!("due {}", ctx.time_and_zone(at)));
-    let points = lectern_cli::text::with_points(item.points_possible);
+    let points = lectern_text::with_points(item.points_possible);
     let opens = item.unlock_at_ms.filter(|at| *at > ctx.now_ms).map(|at| format!("opens {}", ctx.time_and_zone(at)));
     let status = opens.map_or_else(|| task.status(ctx), Span::raw);
     let name = Span::styled(text::clean(&task.assignment_ref().to_string()), ctx.theme.dim);
@@ -45,7 +45,7 @@ fn time_bar(item: &v1::DueItem, ctx: &RenderContext) -> Option<Line<'static>> {
     let (opened, due) = (item.unlock_at_ms?, deadline(item)?);
     let is_running = opened < ctx.now_ms && ctx.now_ms < due && !item.submitted;
     let [full, empty] =
-        ctx.meter(ctx.now_ms - opened, due - opened, BAR_WIDTH, words::due_style(Some(due), false, ctx));
+        ctx.meter(ctx.now_ms - opened, due - opened, BAR_WIDTH, labels::due_style(Some(due), false, ctx));
     is_running.then(|| Line::from(vec![full, empty, Span::raw(format!(" {}", ctx.relative_time(due)))]))
 }
 
@@ -90,9 +90,9 @@ pub fn for_unread(item: &v1::UnreadItem, width: u16, ctx: &RenderContext) -> Pre
 
 /// Builds the preview of a grade: its score and when it was posted.
 pub fn for_grade(grade: &v1::HomeGrade, width: u16, ctx: &RenderContext) -> Preview {
-    let score = words::format_score(grade.score, grade.points_possible);
+    let score = labels::format_score(grade.score, grade.points_possible);
     let share = Percent::of(grade.score, grade.points_possible).map(|percent| percent.0);
-    let style = words::score_style(grade.score, grade.points_possible, None, ctx);
+    let style = labels::score_style(grade.score, grade.points_possible, None, ctx);
     let bar = share.map(|_| Line::from(ctx.meter(grade.score, grade.points_possible, BAR_WIDTH, style).to_vec()));
     let assignment_ref = format!("{}/{}", text::clean(&grade.course_slug), text::clean(&grade.assignment_slug));
     let facts = [assignment_ref, score, percent(share), format!("posted {}", ctx.time(grade.posted_at_ms))];

@@ -7,7 +7,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use crate::words;
+use crate::labels;
 
 /// A row of the table of courses.
 pub struct CourseEntry {
@@ -92,12 +92,12 @@ pub fn grades_table() -> Table<v1::HomeGrade> {
         Column::new("assignment", Width::Fill(1), |grade: &v1::HomeGrade, _| Line::raw(grade.title.clone()))
             .min_width(20),
         Column::new("", Width::Fixed(10), |grade: &v1::HomeGrade, ctx| {
-            let style = words::score_style(grade.score, grade.points_possible, None, ctx);
+            let style = labels::score_style(grade.score, grade.points_possible, None, ctx);
             Line::from(ctx.meter(grade.score, grade.points_possible, 10, style).to_vec())
         })
         .drop_order(1),
         Column::new("score", Width::Fixed(11), |grade: &v1::HomeGrade, _| {
-            Line::raw(words::format_score(grade.score, grade.points_possible))
+            Line::raw(labels::format_score(grade.score, grade.points_possible))
         })
         .right(),
     ];

@@ -3,16 +3,16 @@
 
 use std::collections::BTreeMap;
 
-use lectern_cli::check;
-use lectern_cli::home::deadline;
+use lectern_cli::checks::check;
+use lectern_cli::courses::home::deadline;
 use lectern_proto::v1::{self, NotificationKind};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
+use crate::labels;
 use crate::model::{AssignmentRef, Model};
 use crate::screens::quiz::view::time_left;
-use crate::words;
 
 /// The quiz attempts in progress, by assignment.
 pub type RunningAttempts = BTreeMap<AssignmentRef, v1::QuizAttempt>;
@@ -66,7 +66,7 @@ impl Task {
     pub fn urgency(&self, now_ms: i64) -> Urgency {
         let item = &self.item;
         let is_past = |at: Option<i64>| at.is_some_and(|at| at <= now_ms);
-        let is_soon = deadline(item).is_some_and(|at| at < now_ms + words::SOON_MS);
+        let is_soon = deadline(item).is_some_and(|at| at < now_ms + labels::SOON_MS);
         let opens_later = item.unlock_at_ms.is_some_and(|at| at > now_ms);
         match item {
             _ if self.queued || self.sending || item.under_way => Urgency::Now,
@@ -90,10 +90,10 @@ impl Task {
             }
             _ if self.new_grade && self.item.score.is_some() => {
                 let (score, possible) = (self.item.score.unwrap_or_default(), self.item.points_possible);
-                let label = format!("{} {}", words::format_score(score, possible), ctx.glyphs.unread);
-                Span::styled(label, words::score_style(score, possible, self.item.tests, ctx))
+                let label = format!("{} {}", labels::format_score(score, possible), ctx.glyphs.unread);
+                Span::styled(label, labels::score_style(score, possible, self.item.tests, ctx))
             }
-            _ => words::due_item_status(&self.item, ctx),
+            _ => labels::due_item_status(&self.item, ctx),
         }
     }
 
@@ -151,8 +151,8 @@ pub fn table() -> Table<Task> {
         Urgency::Done => Line::styled("DONE", ctx.theme.dim),
     };
     let due = |task: &Task, ctx: &RenderContext| {
-        let style = words::due_style(deadline(&task.item), task.urgency(ctx.now_ms) == Urgency::Done, ctx);
-        Line::styled(words::short_due(deadline(&task.item), ctx), style)
+        let style = labels::due_style(deadline(&task.item), task.urgency(ctx.now_ms) == Urgency::Done, ctx);
+        Line::styled(labels::short_due(deadline(&task.item), ctx), style)
     };
     let columns = vec![
         Column::new("", Width::Fixed(4), urgency).drop_order(3),
@@ -181,7 +181,7 @@ mod tests {
 
     use super::*;
 
-    const NOW_MS: i64 = 100 * words::SOON_MS;
+    const NOW_MS: i64 = 100 * labels::SOON_MS;
 
     fn urgency(item: v1::DueItem) -> Urgency {
         Task { item, ..Task::default() }.urgency(NOW_MS)
@@ -193,7 +193,7 @@ mod tests {
 
     #[test]
     fn urgency_depends_on_dates_and_status() {
-        let later = NOW_MS + 2 * words::SOON_MS;
+        let later = NOW_MS + 2 * labels::SOON_MS;
         assert_eq!(urgency(due(NOW_MS + 1)), Urgency::Now);
         assert_eq!(urgency(due(NOW_MS - 1)), Urgency::Now, "late work is still accepted");
         assert_eq!(urgency(v1::DueItem { lock_at_ms: Some(NOW_MS), ..due(NOW_MS - 1) }), Urgency::Done);

@@ -2,14 +2,14 @@
 
 use jiff::Timestamp;
 use jiff::civil::Date;
-use lectern_cli::home::deadline;
+use lectern_cli::courses::home::deadline;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::text;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::task::{Task, Urgency};
-use crate::words;
+use crate::labels;
 
 const DAYS: u16 = 7;
 /// The week is shown only if the home screen has at least this width and height.
@@ -36,7 +36,9 @@ fn entry(task: &Task, ctx: &RenderContext) -> Line<'static> {
     match task.urgency(ctx.now_ms) {
         Urgency::Done => Line::styled(format!("◇ {title}"), theme.dim),
         _ if task.is_failing() => Line::from(vec![Span::styled("✗ ", theme.bad), Span::raw(title)]),
-        _ => Line::from(vec![Span::styled("◆ ", words::due_style(deadline(&task.item), false, ctx)), Span::raw(title)]),
+        _ => {
+            Line::from(vec![Span::styled("◆ ", labels::due_style(deadline(&task.item), false, ctx)), Span::raw(title)])
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 //! A practice session. It asks one question at a time, and shows the correct answer as soon as the student has
 //! answered.
 
-use lectern_cli::practice::{describe_answer, describe_difficulty, passage_location, passage_query};
+use lectern_cli::quizzes::practice::{describe_answer, describe_difficulty, passage_location, passage_query};
 use lectern_proto::v1::{self, Answer};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, Scope, TOP, UP};
 use lectern_tui_kit::mutation::Mutation;

@@ -2,7 +2,7 @@
 
 mod ask;
 
-use lectern_cli::practice::{describe_coursework, describe_style, level};
+use lectern_cli::quizzes::practice::{describe_coursework, describe_style, level};
 use lectern_proto::v1::{self, ExplanationStyle, TopicMastery};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::listing::Listing;

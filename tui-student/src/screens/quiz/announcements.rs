@@ -3,10 +3,11 @@
 use std::cmp::Reverse;
 
 use crossterm::event::MouseEvent;
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::{Change, concerns};
+use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Cx, Screen};
@@ -44,7 +45,7 @@ impl Announcements {
         self.latest.load(cx, Effect::Read(Read::LatestAnnouncements(self.course.clone())));
     }
 
-    pub fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    pub fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if concerns(change, None, &[v1::EventKind::Announcement]) {
             self.load(cx);
         }
@@ -147,7 +148,7 @@ impl Screen<Student> for AnnouncementsScreen {
         self.announcements.received(request, message, cx);
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         self.announcements.changed(change, cx);
     }
 

@@ -5,12 +5,12 @@ pub mod sheet;
 pub mod take;
 pub mod view;
 
-use lectern_cli::quiz;
+use lectern_cli::quizzes::quiz;
+use lectern_client::WatchItem;
 use lectern_proto::v1::{self, QuizAttemptState};
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::mutation::Mutation;
-use lectern_tui_kit::program::{self, Change};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
@@ -18,17 +18,17 @@ use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, text};
+use lectern_tui_kit::{placeholders, program, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use crate::actions::{MORE_TIME, QUIZ_SCOPE, START_ATTEMPT};
 use crate::effects::{Effect, Message, Read};
+use crate::labels;
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::header;
 use crate::screens::more_time::{self, MoreTimeScreen};
-use crate::words;
 use take::QuizAttemptScreen;
 
 /// Shows a quiz's rules and the student's attempts, and lets the student start or continue an attempt.
@@ -70,7 +70,7 @@ impl QuizScreen {
     /// Returns a warning if a new attempt has a cost, because it is a retake or is late.
     fn cost_warning(&self, now_ms: i64) -> Option<String> {
         let limit_seconds = self.quiz().filter(|_| self.running_attempt().is_none())?.time_limit_seconds;
-        lectern_cli::late_rule::quiz_warning(self.assignment.value()?, limit_seconds, now_ms)
+        lectern_cli::deadlines::late_rule::quiz_warning(self.assignment.value()?, limit_seconds, now_ms)
     }
 
     fn quiz(&self) -> Option<&v1::Quiz> {
@@ -106,10 +106,10 @@ impl QuizScreen {
         let limit = self.quiz().map_or(0, |quiz| quiz.time_limit_seconds);
         let warning = match limit {
             0 => "It counts as one of your attempts.".into(),
-            _ => format!("You have {} once you start.", lectern_cli::text::span(limit.into())),
+            _ => format!("You have {} once you start.", lectern_text::span(limit.into())),
         };
         let (begun, allowed) = self.attempt_counts();
-        let consequence = match words::last_attempt_warning(begun, allowed) {
+        let consequence = match labels::last_attempt_warning(begun, allowed) {
             Some(last) => format!("{warning} {last}"),
             None => warning,
         };
@@ -128,10 +128,10 @@ impl QuizScreen {
     fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let theme = ctx.theme;
         let Some(quiz) = self.quiz() else { return Vec::new() };
-        let points = lectern_cli::text::with_points(quiz.points_possible);
+        let points = lectern_text::with_points(quiz.points_possible);
         let title = [Span::styled(text::clean(&quiz.title), theme.title), Span::styled(points, theme.dim)];
         let mut lines = ctx.facts(title, width);
-        lines.extend(self.assignment.value().into_iter().flat_map(|it| ctx.facts(words::dates(it, ctx), width)));
+        lines.extend(self.assignment.value().into_iter().flat_map(|it| ctx.facts(labels::dates(it, ctx), width)));
         if let Some(attempt) = self.running_attempt() {
             let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, ctx.now_ms));
             let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
@@ -173,7 +173,7 @@ impl Screen<Student> for QuizScreen {
             START_ATTEMPT if self.start_request.is_under_way() => Some("The attempt is starting.".into()),
             START_ATTEMPT if self.running_attempt().is_none() => {
                 let (begun, allowed) = self.attempt_counts();
-                words::no_attempts_left_message(begun, allowed)
+                labels::no_attempts_left_message(begun, allowed)
             }
             _ => None,
         }
@@ -276,7 +276,7 @@ impl Screen<Student> for QuizScreen {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         use v1::EventKind::{Assignment, Grade, Quiz};
         if program::concerns(change, None, &[Assignment, Grade, Quiz]) {
             self.load(cx);

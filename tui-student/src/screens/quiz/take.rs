@@ -5,21 +5,20 @@
 //! when the attempt ends, regardless of the timer on this screen.
 
 use crossterm::event::{KeyCode, KeyEvent};
-use lectern_cli::quiz::non_numeric_warning;
-use lectern_client::new_key;
+use lectern_cli::quizzes::quiz::non_numeric_warning;
+use lectern_client::{WatchItem, new_key};
 use lectern_proto::v1::{self, Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, REDO, REFRESH, Scope, TOP, UNDO, UP};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::mutation::Mutation;
-use lectern_tui_kit::placeholders;
-use lectern_tui_kit::program::{self, Change};
 use lectern_tui_kit::quiz::field::Field;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::{placeholders, program};
 use ratatui::layout::Rect;
 
 use super::announcements::Announcements;
@@ -472,7 +471,7 @@ impl Screen<Student> for QuizAttemptScreen {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         use v1::EventKind::{Assignment, Grade, Quiz};
         // Ignore quiz events while saving. Our own save triggers such an event, and the save's response already has the
         // new data.

@@ -11,13 +11,15 @@ use std::cell::{Cell, RefCell};
 use std::path::PathBuf;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
-use lectern_cli::public_tests::ALLOW_SETUP;
-use lectern_cli::{guest, remote_tests};
+use lectern_cli::checks::public_tests::ALLOW_SETUP;
+use lectern_cli::checks::remote_tests;
+use lectern_client::WatchItem;
 use lectern_proto::v1;
+use lectern_session::guest;
 use lectern_tui_kit::action::{Action, BACK, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, Scope, UP, panel_index};
 use lectern_tui_kit::live_query::LiveQuery;
 use lectern_tui_kit::placeholders::failure_message;
-use lectern_tui_kit::program::{Change, KitAnswer, concerns};
+use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone};
@@ -33,6 +35,7 @@ use crate::actions::{
     EDIT_FILE, NEW_FILE, NEXT_PANEL, RUN_ON_SERVER, START, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE,
 };
 use crate::effects::{Effect, Message, Read, WorkFile};
+use crate::labels;
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
@@ -40,7 +43,6 @@ use crate::screens::check_poller::{CheckPoller, LATEST};
 use crate::screens::diagnosis::DiagnosisScreen;
 use crate::screens::source::{Document, SourceView};
 use crate::screens::submit::SubmitScreen;
-use crate::words;
 use results::Row;
 
 /// A panel of the workbench.
@@ -169,7 +171,7 @@ impl Workbench {
         match &self.folder {
             Some(folder) => Some(format!("Your folder is {}.", folder.display())),
             None if guest::is_on() => Some("Folders can't be created over ssh.".into()),
-            None => model.assignment(&self.assignment_ref).and_then(words::no_folder_message),
+            None => model.assignment(&self.assignment_ref).and_then(labels::no_folder_message),
         }
     }
 
@@ -504,11 +506,11 @@ impl Screen<Student> for Workbench {
             Message::Folder(Ok(Some(folder))) => self.use_folder(folder, cx),
             Message::Folder(_) if self.starts_folder => self.try_act(&START, cx),
             Message::FolderStarted(Ok(folder)) => {
-                cx.toast(Tone::Good, words::folder_created(&folder));
+                cx.toast(Tone::Good, labels::folder_created(&folder));
                 self.prefers_folder = true;
                 self.use_folder(folder, cx);
             }
-            Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, words::folder_not_created(&failure)),
+            Message::FolderStarted(Err(failure)) => cx.toast(Tone::Bad, labels::folder_not_created(&failure)),
             Message::FolderChange(files) if self.watch == Some(request) => self.folder_changed(files, cx),
             source @ Message::LocalSource(_) => return self.code.received(request, source),
             Message::LocalTests(result) => self.tests_ran(request, result, cx),
@@ -542,7 +544,7 @@ impl Screen<Student> for Workbench {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
         if concerns(change, None, EVENTS) {
             self.submitted.load(&self.assignment_ref, LATEST, cx);
         }

@@ -13,11 +13,11 @@ mod screens;
 mod tokens;
 mod zone;
 
-use lectern_cli::shared::set_time_zone;
-use lectern_cli::single_sign_on::{self, PendingSignIn};
-use lectern_cli::{Connected, Session};
+use lectern_cli::account::single_sign_on::PendingSignIn;
+use lectern_cli::account::{set_time_zone, single_sign_on};
 use lectern_client::{ClientError, ClusterAddress, Secret};
 use lectern_proto::v1;
+use lectern_session::{Connected, Session};
 
 use super::SharedScreens;
 use crate::action::{Action, FORM, Group, ROWS, Scope};
@@ -263,7 +263,7 @@ pub fn require_sign_in<P: SharedScreens>(cx: &mut Cx<'_, P>) -> bool {
 }
 
 /// Opens the sign-in screen on top of the current screens after the token has stopped working.
-pub(super) fn prompt_sign_in_again<P: SharedScreens>(cx: &mut Cx<'_, P>) {
+pub(crate) fn prompt_sign_in_again<P: SharedScreens>(cx: &mut Cx<'_, P>) {
     let state = P::account(cx.model);
     if state.sign_in_open {
         return;

@@ -3,19 +3,19 @@
 use std::marker::PhantomData;
 
 use crossterm::event::MouseEvent;
-use lectern_cli::threads::edited_label;
+use lectern_cli::messages::threads::edited_label;
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use super::labels;
-use super::{ANNOUNCEMENT_SCOPE, Effect, Message, Role, STAFF_ANNOUNCEMENT_SCOPE, WriteScreen};
+use super::{ANNOUNCEMENT_SCOPE, Effect, Message, Role, STAFF_ANNOUNCEMENT_SCOPE, WriteScreen, labels};
 use crate::action::{Action, Group, OPEN, Scope};
 use crate::confirmed_change::ConfirmedChange;
 use crate::listing::Listing;
 use crate::live_query::LiveQuery;
-use crate::program::{Change, Program, concerns};
+use crate::program::{Program, concerns};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Confirm, Cx, Screen, Tone};
@@ -258,7 +258,7 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
         self.deletion.confirmed(request, cx);
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, P>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
         if concerns(change, None, &[v1::EventKind::Announcement]) {
             self.load(cx);
         }
@@ -279,7 +279,9 @@ fn announcement_lines(announcement: &v1::Announcement, width: u16, ctx: &RenderC
         announcement.author.as_ref().map(|author| format!("{} {} ", text::clean(&author.name), ctx.glyphs.separator));
     let head = format!("{}{}", author_prefix.unwrap_or_default(), ctx.time(announcement.created_at_ms));
     let mut lines = vec![Line::styled(head, ctx.theme.dim)];
-    lines.extend(lectern_cli::section::audience(&announcement.sections).map(|it| Line::styled(it, ctx.theme.dim)));
+    lines.extend(
+        lectern_cli::courses::section::audience(&announcement.sections).map(|it| Line::styled(it, ctx.theme.dim)),
+    );
     lines.extend(edited_label(announcement, |at_ms| ctx.time(at_ms)).map(|note| Line::styled(note, ctx.theme.dim)));
     lines.push(Line::default());
     lines.extend(markdown::message(announcement.body.trim_end(), width, ctx));

@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use lectern_cli::{Session, local_drafts};
+use lectern_cli::coursework::local_drafts;
 use lectern_proto::v1;
+use lectern_session::Session;
 use serde::{Deserialize, Serialize};
 
 use super::{Change, ChangeResult, Effect};
@@ -80,7 +81,7 @@ impl ComposeDraft {
         match (is_saved, self.is_under_way()) {
             (true, true) => None,
             // An SSH gate deletes the guest's files when the connection ends, so the draft would be lost.
-            (true, false) if lectern_cli::guest::is_on() => Some(Unsaved::Typed(description.into())),
+            (true, false) if lectern_session::guest::is_on() => Some(Unsaved::Typed(description.into())),
             (true, false) => Some(Unsaved::SavedLocally(description.into())),
             (false, _) => Some(self.sending.unsaved(description)),
         }

@@ -1,10 +1,10 @@
 //! Renders a thread: its state, its visibility, the outcome of any regrade request, and its messages.
 
-use lectern_cli::format::regrade_state;
-use lectern_cli::regrade;
-use lectern_cli::threads::{hidden_label, publication_status};
-use lectern_cli::tutor::HELD;
+use lectern_cli::grading::regrade;
+use lectern_cli::messages::threads::{hidden_label, publication_status};
+use lectern_cli::messages::tutor::HELD;
 use lectern_proto::v1;
+use lectern_text::format::regrade_state;
 use ratatui::text::{Line, Span};
 
 use super::{Conversation, Role, threads, tutor};

@@ -14,9 +14,10 @@ mod write;
 
 use std::path::Path;
 
-use lectern_cli::{Session, published};
+use lectern_cli::messages::published;
 use lectern_client::{ClientError, new_key};
 use lectern_proto::v1;
+use lectern_session::Session;
 
 pub use announcements::{ANNOUNCEMENT, AnnouncementScreen, Announcements, STAFF_ANNOUNCEMENTS};
 pub use compose_drafts::Unsent;
@@ -205,8 +206,8 @@ pub enum Message {
     Changed(Result<ChangeResult, Failure>),
 }
 
-async fn load_sections(session: &Session, course: String) -> lectern_cli::Result<Vec<String>> {
-    lectern_cli::section::require_audiences(session).await?;
+async fn load_sections(session: &Session, course: String) -> lectern_session::Result<Vec<String>> {
+    lectern_cli::courses::section::require_audiences(session).await?;
     let sections = session.call(v1::ListSectionsRequest { course }).await?.sections;
     Ok(sections.into_iter().filter(|section| section.students > 0).map(|section| section.name).collect())
 }

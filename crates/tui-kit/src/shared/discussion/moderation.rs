@@ -1,6 +1,6 @@
 //! The moderation screen, where staff hide messages (such as posted solutions) or make a thread private.
 
-use lectern_cli::threads::hidden_label;
+use lectern_cli::messages::threads::hidden_label;
 use lectern_proto::v1;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};

@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
-use lectern_cli::published;
-use lectern_client::merge_citations;
+use lectern_cli::messages::published;
+use lectern_client::{WatchItem, merge_citations};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 
@@ -19,7 +19,7 @@ use crate::action::{Action, BACK, Group, REFRESH, SEND, Scope};
 use crate::listing::ListingScreen;
 use crate::live_query::LiveQuery;
 use crate::mutation::Mutation;
-use crate::program::{Change, KitAnswer, Program, concerns};
+use crate::program::{KitAnswer, Program, concerns};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
@@ -606,7 +606,7 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
         }
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, P>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
         if concerns(change, self.course_id.as_deref(), &[v1::EventKind::Thread]) {
             self.load(cx);
         }

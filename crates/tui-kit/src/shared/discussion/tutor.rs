@@ -1,8 +1,9 @@
 //! The tutor's part of the thread screen: the tutor-related actions, and the answer that streams in below the messages.
 
-use lectern_cli::tutor::answer_labels;
+use lectern_cli::messages::tutor::answer_labels;
 use lectern_client::{citation_label, merge_citations};
-use lectern_proto::v1::{self, ask_event::Event};
+use lectern_proto::v1;
+use lectern_proto::v1::ask_event::Event;
 use ratatui::text::{Line, Span};
 
 use super::{Conversation, Role};

@@ -4,7 +4,7 @@
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
-use lectern_cli::published;
+use lectern_cli::messages::published;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -197,7 +197,7 @@ impl<P: SharedScreens> WriteScreen<P> {
             if request.body.trim().is_empty() {
                 request.body.clone_from(&request.title);
             } else if request.title.is_empty() {
-                request.title = lectern_cli::tutor::title(&request.body);
+                request.title = lectern_cli::messages::tutor::title(&request.body);
             }
             return (!request.title.is_empty()).then_some(Change::Ask(request));
         }

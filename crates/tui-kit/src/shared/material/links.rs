@@ -78,9 +78,9 @@ impl<P: SharedScreens> LinksScreen<P> {
 
     /// Follows a link. `materials` is `None` if the course's materials have not been loaded.
     fn follow(&mut self, address: String, materials: Option<&[v1::Material]>, cx: &mut Cx<'_, P>) {
-        let page = self.origin.as_ref().map_or("", lectern_cli::material::path_of);
+        let page = self.origin.as_ref().map_or("", lectern_cli::courses::material::path_of);
         match resolve(page, &address, materials.unwrap_or_default(), &self.attachments) {
-            Target::Web if lectern_cli::guest::is_on() => copy(address, cx),
+            Target::Web if lectern_session::guest::is_on() => copy(address, cx),
             Target::Web => self.browsing = Some((cx.kit(KitWork::Open(address.clone().into())), address)),
             Target::Heading(anchor) => match self.origin.clone() {
                 Some(origin) => cx.replace(ReaderScreen::at_anchor(&self.course, origin, anchor)),
@@ -89,7 +89,7 @@ impl<P: SharedScreens> LinksScreen<P> {
             Target::Material(material, anchor) => {
                 cx.replace(ReaderScreen::at_anchor(&self.course, material.clone(), anchor));
             }
-            Target::Attachment(_) if lectern_cli::guest::is_on() => {
+            Target::Attachment(_) if lectern_session::guest::is_on() => {
                 cx.toast(Tone::Bad, "Files can't be saved or opened over ssh.");
             }
             Target::Attachment(file) => _ = self.saver.act_on_file(&VIEW, Some(file), cx),

@@ -2,7 +2,8 @@
 
 use std::marker::PhantomData;
 
-use lectern_cli::material::{file_to_save, path_of, without_pictures_of_pages};
+use lectern_cli::courses::material::{file_to_save, path_of, without_pictures_of_pages};
+use lectern_client::WatchItem;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -10,7 +11,7 @@ use ratatui::text::Line;
 use super::preview::MaterialPreview;
 use super::{Effect, Library, Message, ReaderScreen, Saver};
 use crate::action::{Action, OPEN, REFRESH, Scope};
-use crate::program::{Change, KitAnswer, concerns};
+use crate::program::{KitAnswer, concerns};
 use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen};
@@ -167,7 +168,7 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
         self.saver.confirmed(request, cx);
     }
 
-    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, P>) {
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
         if concerns(change, None, &[v1::EventKind::Material, v1::EventKind::Module, v1::EventKind::Course]) {
             self.load(cx);
         }

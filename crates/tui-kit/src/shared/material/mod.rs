@@ -11,9 +11,10 @@ mod target;
 
 use std::path::{Path, PathBuf};
 
-use lectern_cli::{Session, pages, transfer};
+use lectern_cli::coursework::transfer;
 use lectern_client::{ClientError, Progress};
 use lectern_proto::v1;
+use lectern_session::{Session, pages};
 
 pub use links::{LINKS, LinksScreen, SHOW_LINKS};
 pub use list::{MaterialsScreen, kind};
@@ -214,7 +215,7 @@ fn resolve_save_path(path: &Path, name: &str) -> PathBuf {
 /// Returns the path to which a file is downloaded for an external viewer. The path includes the file's digest, so each
 /// version of a file gets its own path.
 fn viewer_path(session: &Session, file: &v1::FileRef) -> PathBuf {
-    let digest = lectern_cli::text::hex(&file.digest);
+    let digest = lectern_text::hex(&file.digest);
     let name = transfer::local_name(&file.name);
     let name = name.file_name().map_or_else(|| "file".into(), PathBuf::from);
     session.profiles().dirs().state.join("opened").join(digest.get(..16).unwrap_or("file")).join(name)

@@ -2,8 +2,8 @@
 
 use std::collections::HashSet;
 
-use lectern_cli::Session;
 use lectern_proto::v1;
+use lectern_session::Session;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
@@ -82,7 +82,7 @@ pub struct InlinePictures {
 impl InlinePictures {
     /// Creates a loader for the pictures of a material.
     pub(super) fn within(material: &v1::Material) -> Self {
-        Self { page: lectern_cli::material::path_of(material).into(), ..Self::default() }
+        Self { page: lectern_cli::courses::material::path_of(material).into(), ..Self::default() }
     }
 
     /// Starts loading the pictures in `view` that haven't been queued yet. `course` is the slug of the document's

@@ -75,5 +75,5 @@ fn has_text(material: &v1::Material) -> bool {
     matches!(material.kind(), Markdown | Pdf | Text)
         || list::is_word_document(material)
         || list::is_notebook(material)
-        || lectern_cli::material::is_source(material)
+        || lectern_cli::courses::material::is_source(material)
 }

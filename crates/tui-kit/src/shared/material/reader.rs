@@ -112,11 +112,11 @@ impl<P: SharedScreens> ReaderScreen<P> {
     /// Creates a reader for a material in the course with the slug `course`.
     pub fn new(course: &str, material: v1::Material) -> Self {
         let text = match material.kind() {
-            _ if list::is_word_document(&material) || lectern_cli::material::is_source(&material) => {
+            _ if list::is_word_document(&material) || lectern_cli::courses::material::is_source(&material) => {
                 Text::Paged(Reader::new())
             }
             v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
-            _ if lectern_cli::material::is_page(&material) => {
+            _ if lectern_cli::courses::material::is_page(&material) => {
                 Text::Markdown { view: MarkdownView::with_links(), pages: BTreeMap::new(), total: None, failure: None }
             }
             _ => Text::None,
@@ -260,7 +260,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
         let dim = canvas.ctx.theme.dim;
         if let Some(picture) = &self.picture {
             let title = if let Text::Paged(reader) = &self.text { reader.title() } else { "picture".into() };
-            let other_way = if lectern_cli::guest::is_on() {
+            let other_way = if lectern_session::guest::is_on() {
                 "To save it: ssh me@HOST material save COURSE/NAME -o - > FILE"
             } else {
                 "Press o to open the file."
@@ -278,7 +278,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
             Text::Markdown { total: None, .. } => canvas.line(area, Line::styled("Loading the text …", dim)),
             Text::Markdown { .. } => canvas.line(area, Line::styled("This text is empty.", dim)),
             Text::None => {
-                let hint = if lectern_cli::guest::is_on() {
+                let hint = if lectern_session::guest::is_on() {
                     "To save it: ssh me@HOST material save COURSE/NAME -o - > FILE"
                 } else {
                     "Press o to open it in your own viewer, or w to save it."
@@ -347,7 +347,7 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        let file = self.material.file.as_ref().map(lectern_cli::material::file_to_save);
+        let file = self.material.file.as_ref().map(lectern_cli::courses::material::file_to_save);
         if self.saver.act_on_file(action, file.as_ref(), cx) {
             if *action == VIEW {
                 self.mark_opened(cx);

@@ -62,7 +62,7 @@ impl Saver {
         if let Some(refusal) = crate::guest::disabled_reason::<P>(&SAVE) {
             return cx.toast(Tone::Bad, refusal);
         }
-        let name = lectern_cli::transfer::local_name(&file.name);
+        let name = lectern_cli::coursework::transfer::local_name(&file.name);
         self.prompt = Some((LineInput::new(&name.to_string_lossy()), file.clone()));
     }
 

@@ -1,6 +1,6 @@
 //! Resolves the links in a course's documents.
 
-use lectern_cli::material::path_of;
+use lectern_cli::courses::material::path_of;
 use lectern_markdown::MaterialIndex;
 use lectern_proto::v1;
 use percent_encoding::percent_decode_str;

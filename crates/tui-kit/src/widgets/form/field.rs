@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use crossterm::event::{KeyCode, KeyEvent};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use lectern_cli::{dates, format};
+use lectern_text::{dates, format};
 use ratatui::layout::Rect;
 
 use super::Form;

@@ -7,8 +7,8 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::quizzes::results;
 use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::phrases::{because, names};
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::{because, names};
 use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
 
 /// The maximum length of a typed answer, in bytes.

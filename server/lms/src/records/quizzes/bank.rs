@@ -5,8 +5,8 @@ use lectern_proto::v1::ItemContent;
 
 use crate::access::actor::CourseAccess;
 use crate::store::keys::key2;
+use crate::store::phrases::because;
 use crate::store::refusal::Result;
-use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any

@@ -8,8 +8,8 @@ use crate::access::context::View;
 use crate::records::quizzes::{attempt, bank};
 use crate::records::{assignment, dates, extension};
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
 /// Looks up a quiz by name. Refuses if the caller can't see the assignment, or if it isn't a quiz.

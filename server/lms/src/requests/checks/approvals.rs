@@ -11,8 +11,8 @@ use crate::requests::checks::settings;
 use crate::rules::audit;
 use crate::rules::checks::{approval, trials, walk};
 use crate::store::keys::key1;
+use crate::store::phrases::trail;
 use crate::store::refusal::Result;
-use crate::store::words::trail;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
 
 /// The maximum number of checkers that `list_approvals` returns.

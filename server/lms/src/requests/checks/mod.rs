@@ -25,20 +25,6 @@ pub use settings::get_checker;
 pub(crate) use settings::set_checker;
 
 #[cfg(test)]
-mod approval_tests;
-#[cfg(test)]
 pub(crate) mod fixture;
 #[cfg(test)]
-mod metadata_tests;
-#[cfg(test)]
-mod privacy_tests;
-#[cfg(test)]
-mod public_run_tests;
-#[cfg(test)]
-mod public_tests;
-#[cfg(test)]
-mod retry_tests;
-#[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod total_tests;

@@ -12,12 +12,12 @@ use crate::records::checks::shown::Reader;
 use crate::records::checks::{check, checker};
 use crate::records::{assignment, file, upload};
 use crate::requests::checks::{report, runners};
-use crate::requests::uploads::{self, NewSession};
+use crate::requests::coursework::uploads::{self, NewSession};
 use crate::rules::checks::public_runs;
 use crate::rules::stored_files;
 use crate::store::keys::{key1, key3};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
 /// The maximum total size of a public run's files. These files don't count towards storage quotas, so they can't use up

@@ -7,8 +7,8 @@ use lectern_proto::v1::{CheckReport, ReportCheckRequest, TestResult};
 use prost::Message as _;
 
 use crate::store::limits;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 
 /// The maximum combined size of a report's texts (test outputs, overall output and log).
 const MAX_TOTAL_TEXT_BYTES: usize = 256 * 1024;

@@ -10,8 +10,8 @@ use crate::records::assignment;
 use crate::records::checks::checker;
 use crate::rules::audit;
 use crate::rules::checks::{storage, walk};
+use crate::store::phrases::{because, trail};
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::{because, trail};
 use crate::store::{Store, StoreResult, lookup, validate};
 
 /// Starts, applies, drops or undoes a rerun.

@@ -15,8 +15,8 @@ use crate::requests::checks::{public_runs, report};
 use crate::rules::checks::{leases, outcome, storage, trials};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::PAGE_BYTES;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, tables, validate};
 
 /// The maximum number of checks leased in one request.

@@ -13,14 +13,14 @@ use crate::records::checks::{self, checker, total};
 use crate::records::section_view::SectionView;
 use crate::records::{anonymous, assignment, file, rubric};
 use crate::requests::checks::{public_runs, reruns, runners};
-use crate::requests::uploads;
+use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::max_check_seconds;
 use crate::rules::checks::{approval, bundle, storage, totals, trials, walk};
 use crate::rules::{audit, stored_files, unknown_fields};
 use crate::store::keys::{key1, key2};
 use crate::store::levels::{CHECK_CONTRACTS, CHECKER_TOTALS, GIT_HISTORY, PREPARATION, PUBLIC_RUNS};
+use crate::store::phrases::{Value, because, trail};
 use crate::store::refusal::{Result, check_revision, refuse};
-use crate::store::words::{Value, because, trail};
 use crate::store::{Store, StoreResult, lookup, paging, tables, validate};
 
 /// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.

@@ -52,8 +52,8 @@ mod tests {
     use lectern_proto::v1::{CheckerSettings, TestResult, TestVisibility};
 
     use super::*;
-    use crate::requests::assignments::get_assignment;
     use crate::requests::checks::fixture::{CheckFixture, report_of, test};
+    use crate::requests::coursework::assignments::get_assignment;
 
     fn summary(checked: &CheckFixture) -> Option<v1::TestSummary> {
         let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };

@@ -5,8 +5,8 @@ use lectern_grading::scientific;
 use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
 
 use crate::records::quizzes::score;
+use crate::store::phrases::{because, names};
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::{because, names};
 use crate::store::{levels, validate};
 
 /// The maximum size of a question's prompt.

@@ -20,7 +20,7 @@
 //!   affect the attempt.
 //! * Attempts are timed by cluster time. A client disconnect, a node failure or an election doesn't change the saved
 //!   attempt.
-//! * Correct answers are exposed only by `records/quizzes/results.rs` and by the staff-only question bank requests.
+//! * Correct answers are exposed only by `records/quizzes/results/` and by the staff-only question bank requests.
 //! * Scores are exact. Points are in ten-thousandths and numeric answers are decimals
 //!   (`crates/grading/src/decimal.rs`), so no floating point is used.
 
@@ -30,11 +30,12 @@ pub(crate) mod content;
 #[cfg(test)]
 pub(crate) mod fixture;
 pub(crate) mod practice;
+pub mod proctoring;
 pub(crate) mod regrade;
 pub(crate) mod settings;
 pub(crate) mod statistics;
 #[cfg(test)]
-mod written_tests;
+mod tests;
 
 pub(crate) use attempts::{finish_quiz_attempt, save_answer, start_quiz_attempt};
 pub use attempts::{get_quiz_attempt, list_quiz_attempts};

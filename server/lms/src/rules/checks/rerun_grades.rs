@@ -10,8 +10,8 @@ use crate::records::{effective_attempt, grade};
 use crate::rules::checks::scores::{self, Occasion};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
+use crate::store::phrases::trail;
 use crate::store::refusal::Result;
-use crate::store::words::trail;
 use crate::store::{levels, lookup};
 
 /// Grades the rerun's result. Returns the grade that it replaced, if that must be saved.

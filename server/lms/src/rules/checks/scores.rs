@@ -20,8 +20,8 @@ use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, counts, level9, settle, usage};
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::trail;
 use crate::store::refusal::Result;
-use crate::store::words::trail;
 use crate::store::{Store, StoreExt, StoreResult, levels, lookup, tables};
 
 /// The student's attempt whose grade is being updated.

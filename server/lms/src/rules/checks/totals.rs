@@ -10,8 +10,8 @@ use crate::records::checks::{checker, total};
 use crate::rules::checks::storage;
 use crate::store::keys::key2;
 use crate::store::levels::CHECKER_TOTALS;
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{StoreResult, limits, lookup, tables};
 
 /// Returns the total for a new checker version, and where that total comes from. `previous` is the version being

@@ -1,6 +1,6 @@
 //! Redacts the stored responses (*answers*) of earlier commands after a person is erased or a course is deleted.
 //!
-//! The answer to each command with an idempotency key is recorded for some days (`idempotency.rs`), and can quote names
+//! The answer to each command with an idempotency key is recorded for some days (`idempotency/`), and can quote names
 //! and work. Redaction replaces the answer with a refusal. The key stays, so a repeated request is still not executed
 //! twice.
 //!
@@ -14,8 +14,9 @@
 //! Deletions under the retention rule need no redaction, because they happen at least four weeks after the course's
 //! last change.
 
+use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    IdempotencyRecord, Outcome, RedactionSubjects, ScheduleRecord, ScheduledRedaction, outcome, schedule_record::What,
+    IdempotencyRecord, Outcome, RedactionSubjects, ScheduleRecord, ScheduledRedaction, outcome,
 };
 use lectern_proto::v1::{self, EnrollmentType};
 use prost::Message as _;
@@ -26,8 +27,8 @@ use crate::rules::deletion::is_complete;
 use crate::rules::schedule;
 use crate::store::ids::is_id;
 use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::Reason;
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The number of stored responses that the redaction job reads per batch.

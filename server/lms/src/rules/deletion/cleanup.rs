@@ -3,7 +3,8 @@
 //! Those releases kept the threads and drafts of deleted courses. They also kept the attempts that an erased person had
 //! made before joining a team, and they never purged the disks.
 
-use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledCleanup, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledCleanup};
 use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
@@ -13,7 +14,7 @@ use crate::rules::deletion::{self, Scope, answers};
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::{NO_ID, key1};
 use crate::store::limits::IDEMPOTENCY_MS;
-use crate::store::words::trail;
+use crate::store::phrases::trail;
 use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
 /// The number of courses or audit entries that one step reads.

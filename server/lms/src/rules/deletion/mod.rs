@@ -10,7 +10,8 @@ pub(crate) mod cleanup;
 mod rows;
 mod threads;
 
-use lectern_proto::internal::v1::{ScheduleRecord, ScheduledDeletion, schedule_record::What};
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{ScheduleRecord, ScheduledDeletion};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -18,9 +19,9 @@ use crate::records::submission;
 use crate::rules::audit::{self, Entry};
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::trail;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::words::trail;
 use crate::store::{Order, StoreExt, StoreResult, levels, lookup};
 
 /// The number of rows and chunks after which one job stops deleting.

@@ -7,8 +7,8 @@ use crate::access::enrollment;
 use crate::records::policy;
 use crate::rules::deadline_sweep::MAX_WORK;
 use crate::rules::level9::{lateness_recalc, missing};
+use crate::store::phrases::trail;
 use crate::store::refusal::Result;
-use crate::store::words::trail;
 
 /// Applies the assignment's current dates to a batch of students: makes attempts less late if the due date was
 /// postponed, and gives or removes scores for missing work. Returns the number of students visited and the work done.

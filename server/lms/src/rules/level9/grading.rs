@@ -8,8 +8,8 @@ use crate::rules::counts;
 use crate::rules::grading::{NewGrade, enter};
 use crate::rules::settle::Cause;
 use crate::store::keys::key2;
+use crate::store::phrases::Value;
 use crate::store::refusal::Result;
-use crate::store::words::Value;
 use crate::store::{lookup, tables};
 
 /// Stores a grade with the late deduction of the current policy, replacing `before`.

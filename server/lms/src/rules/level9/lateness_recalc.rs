@@ -17,8 +17,8 @@ use crate::records::{effective_attempt, grade, lateness, team_dates};
 use crate::rules::level9::{grading, quiz_grade, what_counts};
 use crate::rules::{anonymity, audit};
 use crate::store::keys::key2;
+use crate::store::phrases::trail;
 use crate::store::refusal::Result;
-use crate::store::words::trail;
 use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
 /// Reduces the lateness of a student's attempts according to the current dates. Returns the number of attempts visited.

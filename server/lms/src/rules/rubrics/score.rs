@@ -12,8 +12,8 @@ use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, usage};
 use crate::store::keys::key3;
+use crate::store::phrases::Value;
 use crate::store::refusal::Result;
-use crate::store::words::Value;
 use crate::store::{Store, StoreResult, tables};
 
 /// Returns the mark for a criterion, or `None` if it is unscored or was cleared.

@@ -1,15 +1,15 @@
 //! Test helpers that change rules and grades as the instructor.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, command::Body, outcome};
-use lectern_proto::v1::{
-    self, AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings, rule_change::Request,
-};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, outcome};
+use lectern_proto::v1::rule_change::Request;
+use lectern_proto::v1::{self, AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings};
 
 use crate::fixture::Class;
 use crate::records::{grade, marking, policy, rubric};
 use crate::requests::checks::fixture::{CheckFixture, report};
-use crate::requests::recalculation;
+use crate::requests::grading::recalculation;
 use crate::store::keys::key2;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Rows, StoreExt, lookup};

@@ -20,9 +20,9 @@ use crate::rules::settle::facts::Facts;
 use crate::rules::settle::student::Student;
 use crate::rules::{anonymity, audit, checks, counts, deadline_sweep, gradebook_cells, missing, stored_files, usage};
 use crate::store::keys::{key2, key3};
+use crate::store::phrases::{Value, trail};
 use crate::store::refusal::Result;
 use crate::store::tables::Table;
-use crate::store::words::{Value, trail};
 use crate::store::{Order, StoreResult, decode, levels, lookup, tables};
 
 /// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the

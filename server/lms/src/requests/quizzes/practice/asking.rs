@@ -17,8 +17,8 @@ use crate::requests::quizzes::practice::{mistakes, views};
 use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
 use crate::store::keys::{ID_BYTES, key1, key2, key3};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
 /// The maximum number of candidates to choose the next question from.

@@ -7,8 +7,8 @@ use crate::access::context::{Audience, Tx};
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::store::keys::{key1, key2};
+use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
-use crate::store::words::because;
 use crate::store::{Order, StoreExt as _, limits, tables};
 
 /// Releases questions for practice, or withdraws them.

@@ -1,0 +1,183 @@
+//! Runs an assignment's public tests on this machine, with the local runner. Tests that were fetched before also run
+//! while the cluster is unreachable.
+
+use std::fs;
+use std::io::Cursor;
+use std::path::Path;
+use std::process::{Command, Output};
+use std::time::Duration;
+
+use lectern_bundle::test_rules::Rules;
+use lectern_client::outbox::is_cluster_unavailable;
+use lectern_client::{Link, LocalFile};
+use lectern_files::scratch::Scratch;
+use lectern_platform::System;
+use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session, output};
+use prost::Message as _;
+use serde_json::Value;
+
+use crate::checks::{check, runner};
+use crate::coursework::{offline, transfer};
+
+/// How long to wait for the cluster before using the saved tests.
+const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
+/// The `lectern-runner` flag that allows it to run the tests' `setup.sh` script.
+pub const ALLOW_SETUP: &str = "--allow-setup";
+
+/// A local run of the public tests, ready to start.
+pub struct Run {
+    command: Command,
+    /// Holds the tests and the copies of the student's files.
+    scratch: Scratch,
+    /// The container image that the tests run in. Empty if they don't need one.
+    image: String,
+}
+
+impl Run {
+    /// Fetches the public tests, and copies them and the student's `files` into a temporary folder.
+    pub async fn prepare(
+        assignment: &AssignmentRef,
+        files: Vec<LocalFile>,
+        allow_setup: bool,
+        session: &Session,
+    ) -> Result<Self> {
+        let (checker, public) = find(assignment, session).await?;
+        let mut archive = archive(assignment, &public, session).await?;
+        // The local runner must treat an older checker's tests as the cluster's runners do.
+        Rules::of_zip(Cursor::new(&archive)).unwrap_or(Rules::Original).mark(&mut archive);
+        let scratch = Scratch::new()?;
+        let (tests, work) = (scratch.path().join("tests.zip"), scratch.path().join("work"));
+        let v1::CheckerSettings { limits, image, .. } = checker.settings.unwrap_or_default();
+        let mut command = runner::command("try", limits);
+        command.args((!image.is_empty()).then(|| format!("--image={image}")));
+        command.arg("--as-student").args(allow_setup.then_some(ALLOW_SETUP)).arg(&tests).arg(&work);
+        let copy = move || {
+            write(&tests, &archive)?;
+            files.iter().try_for_each(|file| {
+                write(&work.join(&file.name), &fs::read(&file.path).map_err(|error| Error::io(&file.path, error))?)
+            })
+        };
+        tokio::task::spawn_blocking(copy).await.map_err(|error| Error::local_file(error.to_string()))??;
+        Ok(Self { command, scratch, image })
+    }
+
+    /// Fails if the tests need a container image. An image can take gigabytes, so it is only downloaded if the student
+    /// asks for it.
+    pub fn require_no_image(&self) -> Result<()> {
+        if self.image.is_empty() {
+            return Ok(());
+        }
+        let image = &self.image;
+        Err(Error::local_file(format!("the tests need the image {image}; `test run --remote=false` downloads it")))
+    }
+
+    /// Runs the tests. The runner prints the result and prompts the user itself. Returns false if the tests couldn't
+    /// run.
+    pub async fn print(self, as_json: bool) -> Result<bool> {
+        let Self { mut command, scratch: _scratch, .. } = self;
+        command.args(as_json.then_some("--json"));
+        runner::run(command).await
+    }
+
+    /// Runs the tests and returns their result. Dropping the future stops them.
+    pub async fn result(self) -> Result<v1::Check> {
+        let Self { mut command, scratch: _scratch, .. } = self;
+        command.arg("--json");
+        parse_output(&runner::capture(command).await?)
+    }
+}
+
+/// Returns the assignment's checker and the file with its public tests. Fails if there are none.
+pub async fn find(assignment: &AssignmentRef, session: &Session) -> Result<(v1::Checker, v1::FileRef)> {
+    let checker = checker(assignment, session).await?;
+    let checker = checker.ok_or_else(|| Error::usage(format!("{assignment} has no automatic tests")))?;
+    let Some(public) = checker.files.iter().find(|file| file.name == PUBLIC_TESTS).cloned() else {
+        return Err(Error::usage(format!("{assignment} has no public tests now. Submit your work to have it tested")));
+    };
+    Ok((checker, public))
+}
+
+/// Returns true if tests may be able to run locally. Their sandbox needs Linux, and isn't available on an SSH gate.
+pub fn can_run_here() -> bool {
+    System::CURRENT == System::Linux && !lectern_session::guest::is_on()
+}
+
+/// Returns the assignment's checker, or its saved copy if the cluster doesn't answer.
+async fn checker(assignment: &AssignmentRef, session: &Session) -> Result<Option<v1::Checker>> {
+    let name = format!("checker {assignment}");
+    let saved = offline::read(session, &name).await.and_then(|bytes| v1::GetCheckerResponse::decode(&*bytes).ok());
+    let AssignmentRef { course, assignment } = assignment.clone();
+    let fetch = session.call(v1::GetCheckerRequest { course, assignment });
+    let fetched = match saved {
+        None => fetch.await?,
+        Some(saved) => {
+            let link = session.client().link();
+            let is_down = matches!(*link.borrow(), Link::Retrying { .. } | Link::Down { .. });
+            match tokio::time::timeout(if is_down { Duration::ZERO } else { FETCH_TIMEOUT }, fetch).await {
+                Ok(Ok(fetched)) => fetched,
+                Ok(Err(error)) if !is_cluster_unavailable(&error) => return Err(error),
+                Ok(Err(_)) | Err(_) => {
+                    output::note("The server does not answer. Using the tests that were fetched earlier.");
+                    return Ok(saved.checker);
+                }
+            }
+        }
+    };
+    offline::save(session, &name, fetched.encode_to_vec()).await;
+    Ok(fetched.checker)
+}
+
+/// Returns the zip archive of the public tests. Only downloads it if the offline copy is missing or out of date.
+async fn archive(assignment: &AssignmentRef, file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
+    let name = format!("tests {assignment}");
+    let saved = offline::read(session, &name).await;
+    if let Some(saved) = saved.filter(|saved| blake3::hash(saved).as_bytes()[..] == file.digest[..]) {
+        return Ok(saved);
+    }
+    let bytes = transfer::download_bytes(file, session).await?;
+    offline::save(session, &name, bytes.clone()).await;
+    Ok(bytes)
+}
+
+/// Writes a file in the same way as a test runner does. The cluster doesn't store permissions, so a file is made
+/// executable if its content starts with `#!`.
+fn write(path: &Path, content: &[u8]) -> Result<()> {
+    let mut options = lectern_platform::fs::options_with_mode(if content.starts_with(b"#!") { 0o755 } else { 0o644 });
+    options.write(true).create_new(true);
+    let opened = path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| options.open(path));
+    opened.and_then(|mut file| std::io::Write::write_all(&mut file, content)).map_err(|error| Error::io(path, error))
+}
+
+/// Reads the result, or else the error, that `lectern-runner try --as-student --json` printed.
+fn parse_output(output: &Output) -> Result<v1::Check> {
+    let field = |printed: &[u8], name: &str| {
+        let text = String::from_utf8_lossy(printed);
+        text.lines().find_map(|line| serde_json::from_str::<Value>(line).ok()?.get(name).cloned())
+    };
+    if let Some(found) = field(&output.stdout, "check") {
+        return Ok(check::from_json(&found));
+    }
+    let message = field(&output.stderr, "error").and_then(|error| error["message"].as_str().map(str::to_owned));
+    Err(Error::local_file(
+        message.unwrap_or_else(|| format!("the runner stopped without a result ({})", output.status)),
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::ExitStatus;
+
+    use super::*;
+
+    #[test]
+    fn runner_error_is_read_from_stderr() {
+        let parse = |stderr: &str| {
+            let output = Output { status: ExitStatus::default(), stdout: Vec::new(), stderr: stderr.into() };
+            parse_output(&output).unwrap_err().to_string()
+        };
+        assert_eq!(parse("a warning\n{\"error\":{\"message\":\"no sandbox\"}}\n"), "no sandbox");
+        assert!(parse("killed").contains("without a result"));
+    }
+}

@@ -1,0 +1,113 @@
+//! Starts a local `lectern-runner`, for subcommands that run an assignment's tests without the server.
+
+use std::io::{self, ErrorKind};
+use std::path::PathBuf;
+use std::process::{Command, Output, Stdio};
+
+use lectern_proto::v1;
+use lectern_session::{Error, Result};
+
+const PROGRAM: &str = "lectern-runner";
+/// Part of the error for a missing runner.
+pub const NOT_INSTALLED: &str = "it is not installed";
+
+/// The arguments of `checker new` and `lectern-runner new`.
+#[derive(clap::Args, Debug)]
+pub struct NewTestsArgs {
+    /// Your solution in Python, C or Java: a file or a folder. Students must use the same file names.
+    pub solution: PathBuf,
+    /// Files with the standard input of one test each, or folders of such files.
+    #[arg(required_unless_present = "typed")]
+    pub inputs: Vec<PathBuf>,
+    /// The standard input of one test, with `\n` between its lines. Repeat it for more tests.
+    #[arg(long = "input", value_name = "TEXT", allow_hyphen_values = true)]
+    pub typed: Vec<String>,
+    /// The folder for the tests.
+    #[arg(long, value_name = "DIR", default_value = "tests")]
+    pub output: PathBuf,
+    /// The shell command that starts the program, in any language.
+    #[arg(long, value_name = "COMMAND")]
+    pub run: Option<String>,
+    /// The shell command that compiles the program.
+    #[arg(long, value_name = "COMMAND", requires = "run")]
+    pub build: Option<String>,
+    /// Run the solution in this image. Give the same one to `test set`.
+    #[arg(long)]
+    pub image: Option<String>,
+    /// Replace the folder's autograding.json.
+    #[arg(long)]
+    pub force: bool,
+}
+
+impl NewTestsArgs {
+    /// Returns the command line that makes the tests.
+    pub fn command(&self, as_json: bool) -> Command {
+        let mut command = command("new", None);
+        for (name, value) in [("run", &self.run), ("build", &self.build), ("image", &self.image)] {
+            command.args(value.iter().map(|value| format!("--{name}={value}")));
+        }
+        command.args(self.typed.iter().map(|text| format!("--input={text}")));
+        command.args(self.force.then_some("--force")).args(as_json.then_some("--json"));
+        command.arg("--output").arg(&self.output).arg("--").arg(&self.solution).args(&self.inputs);
+        command
+    }
+}
+
+/// Builds the command line for a runner subcommand, passing on the given resource limits. Uses the runner next to the
+/// current executable if there is one, and otherwise the runner on `PATH`.
+pub fn command(subcommand: &str, limits: Option<v1::CheckLimits>) -> Command {
+    let sibling = std::env::current_exe().ok().map(|own| own.with_file_name(PROGRAM)).filter(|path| path.is_file());
+    let mut command = Command::new(sibling.unwrap_or_else(|| PathBuf::from(PROGRAM)));
+    command.arg(subcommand).args(limit_options(limits.unwrap_or_default()));
+    command
+}
+
+/// Runs the command to completion and returns whether it succeeded. On failure, the runner has already printed the
+/// reason.
+pub async fn run(command: Command) -> Result<bool> {
+    Ok(tokio::process::Command::from(command).status().await.map_err(start_error)?.success())
+}
+
+/// Runs the command to completion and returns what it printed. Dropping the future kills the runner.
+pub async fn capture(command: Command) -> Result<Output> {
+    let mut command = tokio::process::Command::from(command);
+    command.stdin(Stdio::null()).kill_on_drop(true).output().await.map_err(start_error)
+}
+
+fn start_error(error: io::Error) -> Error {
+    if error.kind() != ErrorKind::NotFound {
+        return Error::io(PROGRAM, error);
+    }
+    Error::local_file(format!(
+        "{PROGRAM} runs the tests, and {NOT_INSTALLED}. Install the package {PROGRAM}, which needs Linux"
+    ))
+}
+
+/// Converts the non-zero limits to command-line options.
+fn limit_options(limits: v1::CheckLimits) -> Vec<String> {
+    let option = |name: &str, value: u32, unit: &str| (value > 0).then(|| format!("--{name}={value}{unit}"));
+    let all = [
+        option("cpu", limits.cpu_seconds, "s"),
+        option("wall", limits.wall_seconds, "s"),
+        option("memory", limits.memory_mib, ""),
+        option("processes", limits.processes, ""),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unset_limits_are_omitted_from_options() {
+        let limits = v1::CheckLimits { cpu_seconds: 5, memory_mib: 64, ..Default::default() };
+        assert_eq!(limit_options(limits), ["--cpu=5s", "--memory=64"]);
+    }
+
+    #[tokio::test]
+    async fn reports_missing_runner() {
+        let error = run(Command::new("/nowhere/lectern-runner")).await.unwrap_err();
+        assert!(error.to_string().contains("not installed"), "{error}");
+    }
+}

@@ -1,0 +1,309 @@
+//! Subcommands that list, read and download course materials.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use clap::Subcommand;
+use lectern_client::{Code, LocalFile};
+use lectern_proto::v1;
+use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
+use lectern_session::{Error, Result, Session, pages};
+use lectern_text as text;
+use lectern_text::table::{cut, keep, spare};
+use serde_json::json;
+
+use crate::coursework::transfer;
+use crate::json;
+
+/// If more materials have a key like a mistyped one, the list is of more use.
+const MAX_SUGGESTIONS: usize = 4;
+
+/// Material subcommands for both students and staff.
+#[derive(Subcommand, Debug)]
+pub enum ReadCommand {
+    /// List the materials of a course.
+    List {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+    },
+    /// Print a material's text, page by page.
+    Read {
+        /// The material, such as `cs101/notes`.
+        material: AssignmentRef,
+        /// The pages to print.
+        #[command(flatten)]
+        pages: PagesArg,
+    },
+    /// Download and verify a material's file.
+    #[command(name = "download", alias = "save")]
+    Save {
+        /// The material, such as `cs101/notes`.
+        material: AssignmentRef,
+        /// The file to write, or `-` for standard output. Defaults to the material's file name in the current folder.
+        #[arg(long, short)]
+        output: Option<PathBuf>,
+        /// Whether to replace existing files.
+        #[command(flatten)]
+        force: ForceArg,
+    },
+}
+
+/// Runs a material subcommand.
+pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
+    match command {
+        ReadCommand::List { course } => list(&course, Viewer::Student, session).await,
+        ReadCommand::Read { material, pages } => read_pages(&material, pages, session).await,
+        ReadCommand::Save { material, output, force } => {
+            let found = get(&material, session).await?;
+            let file = found.file.unwrap_or_default();
+            if output.as_deref() == Some(Path::new("-")) {
+                transfer::print_file(&file, session).await?;
+                return mark_opened(&material, session).await;
+            }
+            let path = output.unwrap_or_else(|| transfer::local_name(&file_to_save(&file).name));
+            let wanted = transfer::Download { file, path };
+            let saved = transfer::save_all(std::slice::from_ref(&wanted), force, session).await?[0];
+            mark_opened(&material, session).await?;
+            session.show(wanted.json(saved), || wanted.describe(saved))
+        }
+    }
+}
+
+/// Fetches a material.
+pub async fn get(material: &AssignmentRef, session: &Session) -> Result<v1::Material> {
+    let request = v1::GetMaterialRequest { course: material.course.clone(), material: material.assignment.clone() };
+    match session.call(request).await {
+        Ok(response) => Ok(response.material.unwrap_or_default()),
+        Err(error) => Err(with_advice(error, material, session).await),
+    }
+}
+
+/// If there is no such material, advises those with a similar key, or else the list.
+async fn with_advice(error: Error, wanted: &AssignmentRef, session: &Session) -> Error {
+    if !matches!(error, Error::Refused { code: Code::NotFound, .. }) {
+        return error;
+    }
+    let materials = Box::pin(all(&wanted.course, session)).await.unwrap_or_default();
+    error.if_not_found(advice(wanted, &materials))
+}
+
+fn advice(wanted: &AssignmentRef, materials: &[v1::Material]) -> String {
+    let letters = |text: &str| text.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
+    let name = letters(&wanted.assignment);
+    let similar = materials.iter().filter(|it| letters(&it.slug).contains(&name));
+    let similar: Vec<String> = similar.map(|it| format!("`{}/{}`", wanted.course, it.slug)).collect();
+    if (1..=MAX_SUGGESTIONS).contains(&similar.len()) {
+        format!("try {}", similar.join(" or "))
+    } else {
+        format!("run `material list {}`", wanted.course)
+    }
+}
+
+async fn all(course: &str, session: &Session) -> Result<Vec<v1::Material>> {
+    pages::all(session, |page_token| v1::ListMaterialsRequest {
+        course: course.into(),
+        page_token,
+        ..Default::default()
+    })
+    .await
+}
+
+/// Returns a material's path, such as `week1/notes.md`.
+pub fn path_of(material: &v1::Material) -> &str {
+    material.file.as_ref().map_or("", |file| &file.name)
+}
+
+/// Names a material's new file. It stays in the directory of the old one, so that links still work.
+pub async fn replacement(material: &AssignmentRef, path: &Path, session: &Session) -> Result<LocalFile> {
+    let file = LocalFile::new(path)?;
+    Ok(match path_of(&get(material, session).await?).rsplit_once('/') {
+        Some((directory, _)) => LocalFile::named(path, &format!("{directory}/{}", file.name)),
+        None => file,
+    })
+}
+
+/// Returns a material's file without the directories in its name.
+pub fn file_to_save(file: &v1::FileRef) -> v1::FileRef {
+    v1::FileRef { name: file.name.rsplit('/').next().unwrap_or_default().into(), ..file.clone() }
+}
+
+/// Returns true if the reader shows a material with its links and pictures.
+pub fn is_page(material: &v1::Material) -> bool {
+    material.kind() == v1::MaterialKind::Markdown || lectern_extract::is_notebook(path_of(material))
+}
+
+/// Returns true for source code and data that are plain text.
+pub fn is_source(material: &v1::Material) -> bool {
+    const EXTENSIONS: &str = "c cc cpp cs css csv go h hpp hs java jl js json kt m ml py qmd r rb rkt rmd rs rst s scala \
+                              sh sql tex toml ts tsv yaml yml";
+    let extension = path_of(material).rsplit_once('.').map_or("", |(_, extension)| extension);
+    EXTENSIONS.split(' ').any(|known| known.eq_ignore_ascii_case(extension))
+}
+
+/// Returns a page's text as Markdown, if the material is Markdown or a notebook.
+pub fn page_markdown(material: &v1::Material, page: &str) -> Option<String> {
+    if lectern_extract::is_notebook(path_of(material)) {
+        return Some(lectern_extract::notebook_markdown(page));
+    }
+    (material.kind() == v1::MaterialKind::Markdown).then(|| page.into())
+}
+
+fn kind_name(material: &v1::Material) -> String {
+    match material.kind() {
+        v1::MaterialKind::Other if lectern_extract::is_notebook(path_of(material)) => "notebook".into(),
+        v1::MaterialKind::Other if is_source(material) => "source".into(),
+        kind => json::enum_name(kind.as_str_name(), "MATERIAL_KIND"),
+    }
+}
+
+/// Leaves out the pictures that a reader reaches through a page.
+pub fn without_pictures_of_pages(materials: &[v1::Material]) -> Vec<&v1::Material> {
+    let pages: BTreeSet<String> =
+        materials.iter().filter(|it| is_page(it)).map(|it| format!("material/{}", it.slug)).collect();
+    materials.iter().filter(|it| !it.used_by.iter().any(|text| pages.contains(text))).collect()
+}
+
+/// Whom a list of materials is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Viewer {
+    /// A student, who wants to know which materials are new.
+    Student,
+    /// Staff, who want to know which materials students can see.
+    Staff,
+}
+
+/// Names the text that a picture is released with, such as `with solutions`. Returns `None` if no text uses it.
+pub fn shown_with(material: &v1::Material) -> Option<String> {
+    let (first, others) = material.used_by.split_first()?;
+    let name = match first.split_once('/') {
+        Some(("question", number)) => format!("question {number}"),
+        Some(("announcement", _)) => "an announcement".into(),
+        Some((_, slug)) => slug.into(),
+        None => first.clone(),
+    };
+    let more = if others.is_empty() { String::new() } else { format!(" +{}", others.len()) };
+    Some(format!("with {}{more}", text::clean(&name)))
+}
+
+fn visibility(material: &v1::Material, modules: &[v1::Module]) -> String {
+    let module = modules.iter().find(|module| module.module_id == material.module_id);
+    match material.release_at_ms.max(module.and_then(|module| module.release_at_ms)) {
+        Some(lectern_proto::NEVER) => "never".into(),
+        Some(at) if at > text::now_ms() => format!("from {}", text::time(at)),
+        _ => shown_with(material).unwrap_or_else(|| "now".into()),
+    }
+}
+
+/// Prints a course's materials.
+pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Result<()> {
+    let modules = pages::all(session, |page_token| v1::ListModulesRequest {
+        course: course.to_string(),
+        page_token,
+        ..Default::default()
+    })
+    .await?;
+    let materials = all(&course.to_string(), session).await?;
+    let value = json!({
+        "modules": modules.iter().map(json::module).collect::<Vec<_>>(),
+        "materials": materials.iter().map(json::material).collect::<Vec<_>>(),
+    });
+    session.show(value, || {
+        let module_name = |id: &str| modules.iter().find(|module| module.module_id == id).map_or("–", |it| &it.name);
+        let listed = match viewer {
+            Viewer::Staff => materials.iter().collect(),
+            Viewer::Student => without_pictures_of_pages(&materials),
+        };
+        let rows = listed.into_iter().map(|material| {
+            vec![
+                material.slug.clone(),
+                material.title.clone(),
+                module_name(&material.module_id).to_owned(),
+                kind_name(material),
+                material.file.as_ref().map_or_else(String::new, |file| text::size(file.size)),
+                match viewer {
+                    Viewer::Staff => visibility(material, &modules),
+                    Viewer::Student if material.opened => "opened".into(),
+                    Viewer::Student => "new".into(),
+                },
+            ]
+        });
+        let state = keep(if viewer == Viewer::Staff { "visible" } else { "" });
+        let columns = [keep("material"), cut("title"), cut("module"), spare("kind"), spare("size"), state];
+        text::table(&columns, rows, "This course has no materials yet.")
+    })
+}
+
+async fn read_pages(material: &AssignmentRef, pages: PagesArg, session: &Session) -> Result<()> {
+    let request = v1::ReadPagesRequest {
+        course: material.course.clone(),
+        material: material.assignment.clone(),
+        first_page: pages.page,
+        page_count: pages.pages,
+    };
+    let response = match session.call(request).await {
+        Ok(response) => response,
+        Err(error) => return Err(with_advice(error, material, session).await),
+    };
+    mark_opened(material, session).await?;
+    show_pages(&response, session)
+}
+
+/// Prints the pages of text in the response. Fails if the requested page doesn't exist.
+pub fn show_pages(response: &v1::ReadPagesResponse, session: &Session) -> Result<()> {
+    if response.pages.is_empty() {
+        let pages = text::count(response.total_pages, "page", "pages");
+        let message = format!("the text has no such page; it has {pages}");
+        return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+    }
+    let value = json!({
+        "total_pages": response.total_pages,
+        "pages": response.pages.iter().map(json::page).collect::<Vec<_>>(),
+    });
+    session.show(value, || {
+        let pages = response.pages.iter().map(|page| {
+            let body = if page.scanned {
+                "(no text: a scanned page or a picture)".into()
+            } else {
+                text::clean_body(&page.text)
+            };
+            format!("── page {} of {} ──\n{}", page.number, response.total_pages, body.trim_end())
+        });
+        pages.collect::<Vec<_>>().join("\n\n")
+    })
+}
+
+async fn mark_opened(material: &AssignmentRef, session: &Session) -> Result<()> {
+    let request = v1::MarkOpenedRequest { course: material.course.clone(), material: material.assignment.clone() };
+    match session.call(request).await {
+        // The server records the opening of a material only for students. Staff get a `WRONG_ROLE` error, so ignore it.
+        Err(error) if error.is_refused_for("WRONG_ROLE") => Ok(()),
+        other => other.map(|_| ()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn material(slug: &str, name: &str) -> v1::Material {
+        let file = Some(v1::FileRef { name: name.into(), ..Default::default() });
+        v1::Material { slug: slug.into(), kind: v1::MaterialKind::Other.into(), file, ..Default::default() }
+    }
+
+    #[test]
+    fn advises_similar_keys() {
+        let materials = ["a-lecture06", "b-lecture06", "b-lecture07"].map(|slug| material(slug, ""));
+        let advise = |name: &str| advice(&AssignmentRef { course: "cs1".into(), assignment: name.into() }, &materials);
+        assert_eq!(advise("Lecture_06"), "try `cs1/a-lecture06` or `cs1/b-lecture06`");
+        assert_eq!(advise("lab"), "run `material list cs1`");
+    }
+
+    #[test]
+    fn notebook_is_named_and_previewed_as_one() {
+        let materials = ["a.ipynb", "a.py", "a.zip"].map(|name| material("a", name));
+        assert_eq!(materials.each_ref().map(kind_name), ["notebook", "source", "other"]);
+        let page = "-- cell 1: text --\n# Sums";
+        assert_eq!(page_markdown(&materials[0], page).as_deref(), Some("# Sums"));
+        assert_eq!(page_markdown(&materials[1], page), None);
+    }
+}

@@ -1,0 +1,13 @@
+//! Courses, their materials, dates and people, and the overviews across courses.
+
+pub mod calendar;
+pub mod course;
+pub mod home;
+pub mod ics;
+pub mod material;
+pub mod mirror_dir;
+pub mod people;
+pub mod search;
+pub mod section;
+pub mod team;
+pub mod watch;

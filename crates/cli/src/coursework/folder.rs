@@ -1,0 +1,348 @@
+//! Selects the files to upload from a folder, and reports the files that are left out.
+//!
+//! Ignore rules (such as those in `.gitignore`) can exclude files that the user needs, such as their own module in
+//! `lib/` or data in `*.csv`. The rules can also fail to exclude junk, such as installed packages, caches and
+//! passwords. The user is told about both cases before anything is uploaded.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use lectern_client::{Ignored, LocalFile, Walk, walk_directory, walk_whole_directory};
+use lectern_files::zip_file;
+use lectern_session::{Error, Result, Session, input, output};
+use lectern_text as text;
+
+/// Folders that tools generate. All files inside them count as junk.
+const GENERATED_DIRS: [&str; 12] = [
+    "node_modules",
+    ".venv",
+    "__pycache__",
+    ".ipynb_checkpoints",
+    ".mypy_cache",
+    ".pytest_cache",
+    ".ruff_cache",
+    ".tox",
+    ".gradle",
+    ".idea",
+    ".vs",
+    "__MACOSX",
+];
+/// A folder that contains one of these files is generated: it is a Python virtual environment or a cache directory.
+const GENERATED_DIR_MARKERS: [&str; 2] = ["pyvenv.cfg", "CACHEDIR.TAG"];
+/// Names of files that usually contain passwords or keys.
+const SECRET_FILES: [&str; 5] = [".env", ".netrc", ".pypirc", "id_rsa", "id_ed25519"];
+/// Extensions that mark a `.env.*` file as an example without real secrets.
+const EXAMPLE_EXTENSIONS: [&str; 4] = ["example", "sample", "template", "dist"];
+/// The maximum number of names listed in a message. The rest are summarised as "and N more".
+const MAX_LISTED_NAMES: usize = 5;
+
+/// Options that select which files in a folder are sent.
+#[derive(Args, Clone, Debug, Default)]
+pub struct FolderArgs {
+    /// Also send files that the folder's ignore rules exclude.
+    #[arg(long)]
+    pub no_ignore: bool,
+    /// Leave out files that are usually not your work: `node_modules`, `.venv`, caches, and files with passwords such
+    /// as .env.
+    #[arg(long)]
+    pub skip_junk: bool,
+}
+
+/// A file or folder that probably isn't the user's own work, such as a cache or a password file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Junk {
+    /// The path relative to the uploaded folder. A folder's path ends with `/`.
+    pub name: String,
+    /// The number of files in this entry.
+    pub files: usize,
+    /// Whether the file may contain passwords.
+    pub is_secret: bool,
+}
+
+impl Junk {
+    fn describe(&self) -> String {
+        match (self.is_secret, self.name.ends_with('/')) {
+            (true, _) => format!("{} (may hold passwords)", self.name),
+            (false, true) => format!("{} ({})", self.name, text::count(self.files, "file", "files")),
+            (false, false) => self.name.clone(),
+        }
+    }
+}
+
+/// Returns true if a file matches a junk entry or is inside a junk folder. `junk` must be sorted by name, like the
+/// result of [`find_junk`].
+pub fn is_junk(junk: &[Junk], name: &str) -> bool {
+    let folders = name.match_indices('/').map(|(at, _)| &name[..=at]);
+    folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
+}
+
+/// Formats junk entries as a list, such as `node_modules/ (2 files), .env (may hold passwords)`.
+pub fn describe_junk(junk: &[Junk]) -> String {
+    join_names(junk.iter().map(Junk::describe))
+}
+
+/// Finds the junk among the given relative file paths. The files in a generated folder are grouped into one entry.
+pub fn find_junk<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Vec<Junk> {
+    let marked_dirs: BTreeSet<&str> = names
+        .clone()
+        .filter_map(|name| name.rsplit_once('/'))
+        .filter(|(_, file)| GENERATED_DIR_MARKERS.contains(file))
+        .map(|(folder, _)| folder)
+        .collect();
+    let mut found = BTreeMap::new();
+    for name in names {
+        let folders = name.match_indices('/').map(|(at, _)| &name[..at]);
+        let generated_dir = folders.into_iter().find(|folder| {
+            marked_dirs.contains(folder) || folder.rsplit('/').next().is_some_and(|last| GENERATED_DIRS.contains(&last))
+        });
+        let is_secret = generated_dir.is_none() && is_secret(name.rsplit('/').next().unwrap_or(name));
+        let entry_name = generated_dir.map_or_else(|| name.to_owned(), |folder| format!("{folder}/"));
+        if generated_dir.is_some() || is_secret || zip_file::is_os_metadata(name) {
+            found.entry(entry_name).or_insert((0, is_secret)).0 += 1;
+        }
+    }
+    found.into_iter().map(|(name, (files, is_secret))| Junk { name, files, is_secret }).collect()
+}
+
+fn is_secret(file: &str) -> bool {
+    let is_example = || file.rsplit('.').next().is_some_and(|ending| EXAMPLE_EXTENSIONS.contains(&ending));
+    SECRET_FILES.contains(&file) || (file.starts_with(".env.") && !is_example())
+}
+
+/// Collects the files to submit from `paths`, which must be a list of files or a single directory. The returned flag is
+/// true if `paths` was a directory.
+pub fn collect(paths: &[PathBuf], args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
+    if let [path] = paths
+        && path.is_dir()
+    {
+        return Ok((collect_directory(path, &[], args, session)?, true));
+    }
+    if let Some(directory) = paths.iter().find(|path| path.is_dir()) {
+        return Err(Error::usage(format!(
+            "{} is a directory: name files, or one directory alone",
+            directory.display()
+        )));
+    }
+    let files: Result<Vec<LocalFile>> = paths.iter().map(LocalFile::new).collect();
+    Ok((files?, false))
+}
+
+/// Collects the files to submit from a directory, except those named in `unwanted`. Prints the names of the files that
+/// are left out, and asks the user whether to skip junk.
+pub fn collect_directory(
+    directory: &Path,
+    unwanted: &[String],
+    args: &FolderArgs,
+    session: &Session,
+) -> Result<Vec<LocalFile>> {
+    let Walk { mut files, skipped, ignored } =
+        if args.no_ignore { walk_whole_directory(directory)? } else { walk_directory(directory)? };
+    for left_out in skipped {
+        output::note(&format!("left out: {} ({})", left_out.path.display(), left_out.reason));
+    }
+    if !ignored.is_empty() {
+        let names = join_names(ignored.iter().map(Ignored::to_string));
+        output::note(&format!("left out by .gitignore: {names}. To send that, too, add --no-ignore."));
+    }
+    files.retain(|file| {
+        let is_wanted = !unwanted.contains(&file.name);
+        if !is_wanted {
+            output::note(&format!("left out: {} (the assignment doesn't accept this file type)", file.path.display()));
+        }
+        is_wanted
+    });
+    let junk = find_junk(files.iter().map(|file| &*file.name));
+    if !junk.is_empty() && should_skip_junk(&junk, args, session)? {
+        files.retain(|file| !is_junk(&junk, &file.name));
+    }
+    if files.is_empty() {
+        return Err(Error::local_file(format!("{} contains no files to submit", directory.display())));
+    }
+    Ok(files)
+}
+
+/// Decides whether to skip junk. Skips it if `--skip-junk` is set, and otherwise asks the user. If the run isn't
+/// interactive and the flag isn't set, includes the junk and prints a note that lists it.
+fn should_skip_junk(junk: &[Junk], args: &FolderArgs, session: &Session) -> Result<bool> {
+    let names = describe_junk(junk);
+    if args.skip_junk {
+        output::note(&format!("left out: {names}"));
+        return Ok(true);
+    }
+    if input::is_interactive(session) {
+        return input::confirm_default_yes(
+            &format!("These files are usually not part of your work: {names}."),
+            "Leave them out?",
+        );
+    }
+    output::note(&format!("sent with your work: {names}. To leave that out, add --skip-junk."));
+    Ok(false)
+}
+
+/// Joins names with commas, shortening a long list: `a, b and 3 more`.
+fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
+    let more = names.len().saturating_sub(MAX_LISTED_NAMES);
+    let shown = names.take(MAX_LISTED_NAMES).collect::<Vec<_>>().join(", ");
+    if more == 0 { shown } else { format!("{shown} and {more} more") }
+}
+
+/// Returns a hint that names the subfolder with the most files and explains how to exclude that subfolder. The hint is
+/// shown when a submission has too many files.
+pub fn largest_folder_hint(files: &[LocalFile]) -> Option<String> {
+    let (folder, count) = largest_folder(files.iter().map(|file| &*file.name))?;
+    let total = files.len();
+    Some(format!(
+        "{count} of the {total} files are in {folder}/. To leave it out: echo '{folder}/' >> .gitignore in your folder."
+    ))
+}
+
+/// Returns the top-level folder that contains the most files in `names`, and the number of files in that folder.
+pub fn largest_folder<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a str, usize)> {
+    let mut folders: BTreeMap<&str, usize> = BTreeMap::new();
+    for (folder, _) in names.filter_map(|name| name.split_once('/')) {
+        *folders.entry(folder).or_default() += 1;
+    }
+    folders.into_iter().max_by_key(|(_, count)| *count)
+}
+
+/// Collects files and folders to attach to an assignment. Returns the files, along with messages about anything that
+/// was left out.
+///
+/// A file inside a folder keeps the folder's name as a path prefix. Junk inside a folder is always left out.
+///
+/// Files in the `starter` folder get no prefix: they are attached at the top level.
+pub fn collect_attachments(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
+    if let Some(starter) = starter.filter(|starter| !starter.is_dir()) {
+        return Err(Error::local_file(format!("{} is not a folder", starter.display())));
+    }
+    let (mut files, mut messages) = (Vec::new(), Vec::new());
+    let attached = paths.iter().map(|path| (path.as_path(), true));
+    for (path, keeps_name) in starter.map(|starter| (starter, false)).into_iter().chain(attached) {
+        if !path.is_dir() {
+            files.push(LocalFile::new(path)?);
+            continue;
+        }
+        let canonical = path.canonicalize().map_err(|error| Error::io(path, error))?;
+        // For `.`, attach the folder's contents without a prefix.
+        let name = path
+            .file_name()
+            .and(canonical.file_name())
+            .filter(|_| keeps_name)
+            .map(|name| format!("{}/", name.to_string_lossy()));
+        let walk = walk_directory(path)?;
+        let junk = find_junk(walk.files.iter().map(|file| &*file.name));
+        let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
+        let left_out =
+            skipped.chain(walk.ignored.iter().map(Ignored::to_string)).chain(junk.iter().map(Junk::describe));
+        let left_out: Vec<String> = left_out.collect();
+        if !left_out.is_empty() {
+            messages.push(format!("left out of {}: {}", path.display(), join_names(left_out.into_iter())));
+        }
+        let own = walk.files.into_iter().filter(|file| !is_junk(&junk, &file.name));
+        let before = files.len();
+        files.extend(own.map(|file| LocalFile { name: name.clone().unwrap_or_default() + &file.name, ..file }));
+        if files.len() == before {
+            return Err(Error::local_file(format!("{} contains no files to attach", path.display())));
+        }
+    }
+    Ok((files, messages))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn junk_labels(names: &[&str]) -> Vec<String> {
+        find_junk(names.iter().copied()).iter().map(Junk::describe).collect()
+    }
+
+    #[test]
+    fn detects_generated_and_secret_files() {
+        let found = junk_labels(&[
+            "web/node_modules/a/index.js",
+            "web/node_modules/b.js",
+            "env/pyvenv.cfg",
+            "env/lib/site.py",
+            "target/CACHEDIR.TAG",
+            "target/release/a",
+            ".env",
+            "api/.env.local",
+            ".env.example",
+            ".DS_Store",
+            "src/main.rs",
+            "lib/areas.py",
+            "target.txt",
+        ]);
+        let expected = [
+            ".DS_Store",
+            ".env (may hold passwords)",
+            "api/.env.local (may hold passwords)",
+            "env/ (2 files)",
+            "target/ (2 files)",
+            "web/node_modules/ (2 files)",
+        ];
+        assert_eq!(found, expected);
+    }
+
+    #[test]
+    fn attachments_keep_folder_name_and_skip_junk() {
+        let root = tempfile::tempdir().unwrap();
+        for name in ["walk.py", "short/steps.txt", "long/steps.txt", "long/__pycache__/x.pyc"] {
+            let path = root.path().join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, name).unwrap();
+        }
+        let names = |paths: &[&str]| -> Vec<String> {
+            let paths: Vec<PathBuf> = paths.iter().map(|path| root.path().join(path)).collect();
+            collect_attachments(None, &paths).unwrap().0.into_iter().map(|file| file.name).collect()
+        };
+        assert_eq!(names(&["walk.py", "short", "long/"]), ["walk.py", "short/steps.txt", "long/steps.txt"]);
+        fs::create_dir(root.path().join("empty")).unwrap();
+        assert!(
+            collect_attachments(None, &[root.path().join("empty")])
+                .unwrap_err()
+                .to_string()
+                .contains("no files to attach")
+        );
+    }
+
+    #[test]
+    fn starter_files_are_attached_at_top_level() {
+        let root = tempfile::tempdir().unwrap();
+        let path = |name: &str| root.path().join(name);
+        for name in ["starter/main.py", "starter/lib/a.py", "data/a.txt"] {
+            fs::create_dir_all(path(name).parent().unwrap()).unwrap();
+            fs::write(path(name), name).unwrap();
+        }
+        let (files, _) = collect_attachments(Some(&path("starter/")), &[path("data")]).unwrap();
+        assert_eq!(files.iter().map(|file| &*file.name).collect::<Vec<_>>(), ["lib/a.py", "main.py", "data/a.txt"]);
+        assert!(
+            collect_attachments(Some(&path("data/a.txt")), &[]).unwrap_err().to_string().contains("is not a folder")
+        );
+    }
+
+    #[test]
+    fn hint_mentions_folder_with_most_files() {
+        let file = |name: &str| LocalFile { path: name.into(), name: name.into() };
+        let files = [file("data/1"), file("data/2/3"), file("src/a"), file("b")];
+        assert!(largest_folder_hint(&files).unwrap().starts_with("2 of the 4 files are in data/."));
+        assert_eq!(largest_folder_hint(&files[3..]), None);
+    }
+
+    proptest! {
+        #[test]
+        fn junk_entries_never_overlap(names in prop::collection::btree_set("(a|node_modules|.env|pyvenv.cfg)(/(b|.venv|.env)){0,3}", 0..12)) {
+            let found = find_junk(names.iter().map(|name| &**name));
+            for name in &names {
+                prop_assert!(found.iter().filter(|junk| is_junk(std::slice::from_ref(*junk), name)).count() <= 1, "{name}: {found:?}");
+            }
+            let in_them = names.iter().filter(|name| is_junk(&found, name)).count();
+            prop_assert_eq!(found.iter().map(|junk| junk.files).sum::<usize>(), in_them);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Assignments, and the work that students write and submit for them.
+
+pub mod assignment;
+pub mod attendance;
+pub mod folder;
+pub mod local_drafts;
+pub mod offline;
+pub mod receipt;
+pub mod source;
+pub mod starter;
+pub mod submission;
+pub mod transfer;

@@ -1,0 +1,381 @@
+//! Working folders for assignments. Each folder has a `.lectern.toml` file that names the folder's assignment.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lectern_client::{LocalFile, STARTER_FILE, Saved, walk_directory};
+use lectern_files::zip_file;
+use lectern_files::zip_file::Unpacked;
+use lectern_proto::v1::{self, SubmissionType};
+use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::{Error, Result, Session, output};
+use lectern_text as text;
+use serde::{Deserialize, Serialize};
+
+use crate::coursework::assignment::{accepts, accepts_file};
+use crate::coursework::folder::FolderArgs;
+use crate::coursework::transfer::Download;
+use crate::coursework::{folder, offline, transfer};
+
+/// The contents of `.lectern.toml`: everything needed to prepare a submission while the cluster is unreachable.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct StarterFile {
+    assignment: String,
+    /// True if the assignment accepts individual files but not a directory.
+    #[serde(default)]
+    files_alone: bool,
+    /// Names of files that are never submitted, because they are not the student's work. An attachment or an ignore
+    /// file (such as `.gitignore`) is listed here if the assignment does not accept its file type.
+    #[serde(default)]
+    not_taken: Vec<String>,
+    /// Digests of some of the files that came with the assignment, keyed by name. Covers archives, and files in
+    /// subfolders. The digests are used to leave unchanged files out of a submission.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    given: BTreeMap<String, String>,
+}
+
+/// A working folder created by `start`.
+pub struct WorkFolder {
+    /// The assignment that the folder belongs to.
+    pub assignment: AssignmentRef,
+    folder: PathBuf,
+    starter: StarterFile,
+}
+
+/// The files that `begin` put into a working folder.
+pub struct StarterDownloads {
+    /// The assignment's attachments and their local paths.
+    pub downloads: Vec<Download>,
+    /// The outcome of each download, in the same order.
+    pub saved: Vec<Saved>,
+    /// The files extracted from attached archives.
+    pub unpacked: Vec<Unpacked>,
+}
+
+impl StarterDownloads {
+    /// Returns the `/`-separated paths of the executable files. Windows has no executable bit, so this can't be read
+    /// from the saved files.
+    pub fn executables(&self) -> Vec<String> {
+        let attached = self.downloads.iter().filter(|download| download.file.executable);
+        let unpacked = self.unpacked.iter().filter(|file| file.executable && !file.kept_existing);
+        let attached = attached.map(|download| transfer::local_name_with_slashes(&download.file.name));
+        attached.chain(unpacked.map(|file| file.name.clone())).collect()
+    }
+}
+
+/// Creates a working folder and downloads the assignment's attachments into it. Attachments that are archives are
+/// unpacked.
+pub async fn begin(
+    folder: &Path,
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    force: ForceArg,
+    session: &Session,
+) -> Result<StarterDownloads> {
+    begin_with(folder, assignment, details, &details.attachments, force, session).await
+}
+
+/// Like [`begin`], but downloads only the `wanted` attachments. The others are still recorded as starter files.
+pub async fn begin_with(
+    folder: &Path,
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    wanted: &[v1::FileRef],
+    force: ForceArg,
+    session: &Session,
+) -> Result<StarterDownloads> {
+    write_starter_file(folder, assignment, details, &[])?;
+    let downloads = Download::in_dir(folder, wanted);
+    let saved = transfer::save_all(&downloads, force, session).await?;
+    let mut unpacked = Vec::new();
+    // An archive inside a subfolder is treated as data and stays packed.
+    for archive in downloads.iter().filter(|file| zip_file::is_zip(&file.file.name) && !file.file.name.contains('/')) {
+        match zip_file::unpack(&archive.path, folder, force.force) {
+            Ok(files) => unpacked.extend(files),
+            Err(error) => output::note(&format!("{error}; unpack it yourself")),
+        }
+    }
+    write_starter_file(folder, assignment, details, &unpacked)?;
+    if let Some(path) =
+        lectern_platform::fs::canonicalize(folder).ok().and_then(|path| path.into_os_string().into_string().ok())
+    {
+        offline::save(session, &format!("folder {assignment}"), path.into_bytes()).await;
+    }
+    Ok(StarterDownloads { downloads, saved, unpacked })
+}
+
+/// Writes `.lectern.toml`, recording the folder's assignment and the `unpacked` files. Fails if the folder already
+/// belongs to another assignment.
+fn write_starter_file(
+    folder: &Path,
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    unpacked: &[Unpacked],
+) -> Result<()> {
+    fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
+    let path = folder.join(STARTER_FILE);
+    match fs::read_to_string(&path) {
+        Ok(text) if parse_starter_file(&path, &text)?.0 != *assignment => {
+            return Err(Error::local_file(format!(
+                "{} is for another assignment; name another folder",
+                folder.display()
+            )));
+        }
+        Ok(_) => {}
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
+        Err(error) => return Err(Error::io(path, error)),
+    }
+    let text = toml::to_string(&StarterFile::new(assignment, details, unpacked))
+        .map_err(|error| Error::local_file(error.to_string()))?;
+    fs::write(&path, text).map_err(|error| Error::io(&path, error))
+}
+
+/// Finds the nearest working folder, searching `from` and then its ancestors.
+pub fn find(from: &Path) -> Result<Option<WorkFolder>> {
+    for folder in from.ancestors() {
+        let path = folder.join(STARTER_FILE);
+        match fs::read_to_string(&path) {
+            Ok(text) => {
+                let (assignment, starter) = parse_starter_file(&path, &text)?;
+                return Ok(Some(WorkFolder { assignment, folder: folder.to_owned(), starter }));
+            }
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
+            Err(error) => return Err(Error::io(path, error)),
+        }
+    }
+    Ok(None)
+}
+
+/// Returns the working folder at exactly `path`, if there is one and it belongs to `assignment`.
+pub fn at(path: &Path, assignment: &AssignmentRef) -> Result<Option<WorkFolder>> {
+    let found = if path.join(STARTER_FILE).is_file() { find(path)? } else { None };
+    Ok(found.filter(|found| found.assignment == *assignment))
+}
+
+/// Looks for an assignment's working folder. Tries the current directory and its ancestors, then a subfolder named
+/// after the assignment, then the path where `begin` last created the folder.
+pub async fn locate(assignment: &AssignmentRef, session: &Session) -> Option<PathBuf> {
+    let here = std::env::current_dir().ok()?;
+    let last = offline::read(session, &format!("folder {assignment}")).await;
+    let last = last.and_then(|path| String::from_utf8(path).ok()).map(PathBuf::from);
+    let below = here.join(transfer::local_name(&assignment.assignment));
+    let mut candidates = here.ancestors().map(Path::to_owned).chain([below]).chain(last);
+    candidates.find(|path| matches!(at(path, assignment), Ok(Some(_))))
+}
+
+fn parse_starter_file(path: &Path, text: &str) -> Result<(AssignmentRef, StarterFile)> {
+    let to_error = |error: String| Error::local_file(format!("{}: {error}", path.display()));
+    let starter: StarterFile = toml::from_str(text).map_err(|error| to_error(error.message().to_owned()))?;
+    let assignment = starter.assignment.parse::<AssignmentRef>().map_err(to_error)?;
+    Ok((assignment, starter))
+}
+
+impl StarterFile {
+    fn new(assignment: &AssignmentRef, details: &v1::Assignment, unpacked: &[Unpacked]) -> Self {
+        let settings = details.settings.clone().unwrap_or_default();
+        let attached = details.attachments.iter().map(|file| {
+            let name = transfer::local_name_with_slashes(&file.name);
+            (name, text::hex(&file.digest))
+        });
+        let unpacked = unpacked.iter().map(|file| (file.name.clone(), text::hex(file.digest)));
+        let needs_digest = |(name, _): &(String, String)| name.contains('/') || zip_file::is_zip(name);
+        let given = details.attachments.iter().map(|file| file.name.clone());
+        let non_work_files = given.chain([".gitignore", ".ignore"].map(str::to_owned));
+        Self {
+            assignment: assignment.to_string(),
+            files_alone: !accepts(&settings, &[SubmissionType::Directory]),
+            not_taken: non_work_files.filter(|name| !accepts_file(name, &settings)).collect(),
+            given: attached.chain(unpacked).filter(needs_digest).collect(),
+        }
+    }
+}
+
+impl WorkFolder {
+    /// Returns true for an editor's temporary file, and for a starter file that is never submitted.
+    pub fn leaves_out(&self, file: &LocalFile) -> bool {
+        self.starter.not_taken.contains(&file.name) || is_editor_file(&file.name) || self.starter.should_omit(file)
+    }
+
+    /// Like [`WorkFolder::files_to_submit`], but always leaves out junk, and never asks. The list may be empty.
+    pub fn work_files(&self) -> Result<(Vec<LocalFile>, bool)> {
+        let mut files = walk_directory(&self.folder)?.files;
+        let junk = folder::find_junk(files.iter().map(|file| &*file.name));
+        files.retain(|file| !self.starter.not_taken.contains(&file.name) && !folder::is_junk(&junk, &file.name));
+        // An open editor keeps swap and backup files beside the work.
+        files.retain(|file| !is_editor_file(&file.name));
+        Ok((self.starter.without_starter_files(&self.assignment, files)?, !self.starter.files_alone))
+    }
+
+    /// Returns the files to submit, and whether to submit them as a directory.
+    pub fn files_to_submit(&self, args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
+        let files = folder::collect_directory(&self.folder, &self.starter.not_taken, args, session)?;
+        let files = self.starter.without_starter_files(&self.assignment, files)?;
+        if files.is_empty() {
+            return Err(Error::local_file(format!("{} contains no work of yours yet", self.folder.display())));
+        }
+        Ok((files, !self.starter.files_alone))
+    }
+}
+
+/// Selects which of a repository's files to submit. Also returns whether to submit them as a directory.
+///
+/// `earlier` has the name and hexadecimal digest of each earlier starter file. A repository may still contain those.
+pub fn select_files_to_submit(
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    earlier: &[(String, String)],
+    mut files: Vec<LocalFile>,
+) -> Result<(Vec<LocalFile>, bool)> {
+    let mut starter = StarterFile::new(assignment, details, &[]);
+    for file in files.iter().filter(|file| earlier.iter().any(|(name, _)| *name == file.name)) {
+        let Some(digest) = hex_digest(&file.path) else { continue };
+        let given = (file.name.clone(), digest);
+        if earlier.contains(&given) {
+            starter.given.insert(given.0, given.1);
+        }
+    }
+    files.retain(|file| file.name != STARTER_FILE && !starter.not_taken.contains(&file.name));
+    Ok((starter.without_starter_files(assignment, files)?, !starter.files_alone))
+}
+
+impl StarterFile {
+    /// Removes unchanged starter files from `files`, printing a note for each. Fails if a remaining file is in a
+    /// subfolder and the assignment does not accept directories.
+    fn without_starter_files(&self, assignment: &AssignmentRef, mut files: Vec<LocalFile>) -> Result<Vec<LocalFile>> {
+        files.retain(|file| {
+            let should_omit = self.should_omit(file);
+            if should_omit {
+                output::note(&format!(
+                    "left out: {} (it came with the assignment, and you did not change it)",
+                    file.name
+                ));
+            }
+            !should_omit
+        });
+        if let Some(nested) = files.iter().find(|file| self.files_alone && file.name.contains('/')) {
+            return Err(Error::local_file(format!(
+                "{} is in a folder, but {assignment} accepts files only; name the files, as in `submit {assignment} FILE`",
+                nested.name
+            )));
+        }
+        Ok(files)
+    }
+
+    /// Returns true if the file came with the assignment, is unchanged, and need not be submitted. Archives can always
+    /// be omitted. Files in subfolders can be omitted only if the assignment does not accept directories.
+    fn should_omit(&self, file: &LocalFile) -> bool {
+        let Self { files_alone, given, .. } = self;
+        let is_omittable = zip_file::is_zip(&file.name) || (*files_alone && file.name.contains('/'));
+        // An unreadable file has no digest, so it stays in the submission. The read error is reported when the file is
+        // submitted.
+        is_omittable && given.get(&file.name).is_some_and(|given| hex_digest(&file.path).as_ref() == Some(given))
+    }
+}
+
+/// Returns true for a swap, lock or backup file of vim, emacs, nano or Microsoft Office.
+pub fn is_editor_file(name: &str) -> bool {
+    let name = name.rsplit('/').next().unwrap_or(name);
+    let is_swap =
+        name.starts_with('.') && name.rsplit('.').next().is_some_and(|end| matches!(end, "swp" | "swo" | "swx"));
+    is_swap
+        || name.ends_with('~')
+        || name.starts_with("~$")
+        || name.starts_with(".#")
+        || (name.starts_with('#') && name.ends_with('#'))
+}
+
+/// Returns a file's digest in hexadecimal, or `None` if the file can't be read.
+fn hex_digest(path: &Path) -> Option<String> {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update_reader(fs::File::open(path).ok()?).ok()?;
+    Some(text::hex(hasher.finalize().as_bytes()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn starter_file_reflects_submission_settings() {
+        let starter = |kind: SubmissionType, extensions: &[&str]| {
+            let settings = v1::AssignmentSettings {
+                submission_types: vec![kind.into()],
+                allowed_extensions: extensions.iter().map(|&extension| extension.to_owned()).collect(),
+                ..Default::default()
+            };
+            let attachments =
+                ["sheet.pdf", "template.py"].map(|name| v1::FileRef { name: name.into(), ..Default::default() });
+            let details =
+                v1::Assignment { settings: Some(settings), attachments: attachments.into(), ..Default::default() };
+            let starter = StarterFile::new(&"cs101/hw1".parse().unwrap(), &details, &[]);
+            (starter.files_alone, starter.not_taken)
+        };
+        assert_eq!(starter(SubmissionType::Directory, &[]), (false, vec![]));
+        let not_taken = ["sheet.pdf", ".gitignore", ".ignore"].map(str::to_owned).to_vec();
+        assert_eq!(starter(SubmissionType::Files, &["py"]), (true, not_taken));
+    }
+
+    /// If the staff correct a starter file, a student who still has the old version must be able to push.
+    #[test]
+    fn omits_earlier_starter_files() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("a.txt");
+        fs::write(&path, "old").unwrap();
+        let settings =
+            v1::AssignmentSettings { submission_types: vec![SubmissionType::Files.into()], ..Default::default() };
+        let details = v1::Assignment { settings: Some(settings), ..Default::default() };
+        let select = |content: &[u8]| {
+            let earlier = [("data/a.txt".to_owned(), text::hex(blake3::hash(content).as_bytes()))];
+            let files = vec![LocalFile { path: path.clone(), name: "data/a.txt".into() }];
+            select_files_to_submit(&AssignmentRef::new("cs101", "hw1"), &details, &earlier, files)
+        };
+        assert!(select(b"old").unwrap().0.is_empty());
+        assert!(select(b"other").is_err());
+    }
+
+    #[test]
+    fn omits_provided_files_unless_changed() {
+        let dir = tempfile::tempdir().unwrap();
+        let file = |name: &str, text: &str| {
+            let path = dir.path().join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(&path, text).unwrap();
+            LocalFile { path, name: name.into() }
+        };
+        let given = |name: &str, text: &str| v1::FileRef {
+            name: name.into(),
+            digest: blake3::hash(text.as_bytes()).as_bytes().to_vec(),
+            ..Default::default()
+        };
+        let started = |kind: SubmissionType| {
+            let settings = v1::AssignmentSettings { submission_types: vec![kind.into()], ..Default::default() };
+            let attachments = vec![given("data.zip", "zip"), given("data/a.txt", "a"), given("main.py", "m")];
+            let details = v1::Assignment { settings: Some(settings), attachments, ..Default::default() };
+            let unpacked = Unpacked {
+                name: "more/b.txt".into(),
+                digest: *blake3::hash(b"b").as_bytes(),
+                kept_existing: false,
+                executable: false,
+            };
+            write_starter_file(dir.path(), &"cs101/hw1".parse().unwrap(), &details, &[unpacked]).unwrap();
+            find(dir.path()).unwrap().unwrap()
+        };
+        let directory = started(SubmissionType::Directory);
+        assert!(directory.starter.should_omit(&file("data.zip", "zip")));
+        assert!(!directory.starter.should_omit(&file("data.zip", "mine")));
+        assert!(
+            !directory.starter.should_omit(&file("data/a.txt", "a")),
+            "unpacked files are kept so the submission runs"
+        );
+        let files = started(SubmissionType::Files);
+        assert!(
+            files.starter.should_omit(&file("data/a.txt", "a")) && files.starter.should_omit(&file("more/b.txt", "b"))
+        );
+        assert!(
+            !files.starter.should_omit(&file("data/a.txt", "changed"))
+                && !files.starter.should_omit(&file("main.py", "m"))
+        );
+    }
+}

@@ -1,0 +1,37 @@
+//! Late-work requests, which ask the staff to accept work that was sent after the assignment closed.
+
+use lectern_proto::v1;
+use lectern_session::args::ScopeArg;
+use lectern_session::{Result, Session, pages};
+use lectern_text as text;
+use lectern_text::table::{cut, keep, spare};
+
+use crate::courses::section::SectionArg;
+use crate::json;
+
+/// Prints the late-work requests that the user may see, for a course or a single assignment.
+pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
+    let requests = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
+        course: scope.course.clone(),
+        assignment: scope.assignment.clone(),
+        pending_only,
+        page_token,
+        ..Default::default()
+    })
+    .await?;
+    let requests = section.filter(&scope.course, requests, session).await?;
+    let value = json::list("requests", requests.iter().map(json::extension_request).collect());
+    session.show(value, || {
+        let rows = requests.iter().map(|request| {
+            vec![
+                request.request_id.clone(),
+                request.assignment_slug.clone(),
+                request.requester.as_ref().map(|person| person.username.clone()).unwrap_or_default(),
+                text::time(request.offered_at_ms),
+                json::enum_name(request.state().as_str_name(), "EXTENSION_STATE"),
+            ]
+        });
+        let columns = [keep("request"), cut("assignment"), cut("student"), spare("offered"), keep("state")];
+        text::table(&columns, rows, "No late-work requests.")
+    })
+}

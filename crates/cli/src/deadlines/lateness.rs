@@ -1,0 +1,125 @@
+//! Describes lateness to the user: whether work was on time, the deduction, and the remaining late days.
+
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_text::{self as text, format};
+
+use crate::deadlines::late_rule;
+
+/// Describes the penalty for late work, such as `2 late days left, then 10 % off for each day begun`. Returns `None` if
+/// there are no late days and no deduction.
+pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<String> {
+    let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
+    let deducted = late.filter(|late| late.deduct > 0).map(|late| {
+        let interval = if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" };
+        let floor = if late.floor > 0 { format!(", down to {}", percent(late.floor)) } else { String::new() };
+        format!("{} off for each {interval} begun{floor}", percent(late.deduct))
+    });
+    let left = days_left.map(|days| format!("{} left", text::count(days, "late day", "late days")));
+    match (left, deducted) {
+        (Some(left), Some(deducted)) => Some(format!("{left}, then {deducted}")),
+        (left, deducted) => left.or(deducted),
+    }
+}
+
+/// Describes a grade's late deduction, such as `10 given, 0.5 deducted for lateness`. Returns `None` if nothing was
+/// deducted.
+pub fn describe_deduction(grade: &v1::Grade) -> Option<String> {
+    (grade.points_deducted > 0).then(|| {
+        let (entered, deduction) = (text::points(grade.entered_score), text::points(grade.points_deducted));
+        format!("{entered} given, {deduction} deducted for lateness")
+    })
+}
+
+/// Describes whether an attempt was on time and how many late days it used. If the lateness was waived, the attempt
+/// uses no late days.
+pub fn timeliness(submission: &v1::Submission) -> String {
+    let is_waived = submission.grade.as_ref().is_some_and(|it| it.late_waived && it.attempt == submission.attempt);
+    match (submission.late, submission.late_days) {
+        (false, _) => "on time".into(),
+        (true, days) if days > 0 && !is_waived => {
+            format!("late, {} used", text::count(days, "late day", "late days"))
+        }
+        (true, _) => "late".into(),
+    }
+}
+
+/// If submitting now would cost late days or points, returns a warning that the user must confirm.
+///
+/// There is no warning after the assignment closes, because work can no longer be submitted. There is also no warning
+/// if an earlier attempt was on time, because that attempt still counts.
+pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse) -> Option<String> {
+    let found = response.assignment.as_ref()?;
+    let mine = found.mine?;
+    let due = mine.due_at_ms.filter(|due| *due < response.now_ms)?;
+    let is_closed = mine.lock_at_ms.is_some_and(|lock| lock < response.now_ms);
+    if is_closed || late_rule::keeps_on_time_attempt(found) {
+        return None;
+    }
+    let (at, ago) = (text::time(due), text::relative_time(due, response.now_ms));
+    if found.late_terms.is_some() {
+        let cost = late_rule::cost_at(found, response.now_ms, "Submitting now")?;
+        return Some(format!("{assignment} was due {at} ({ago}). {cost}"));
+    }
+    // A cluster below feature level 10 doesn't send `late_terms`, so describe its late policy instead of the exact
+    // cost.
+    let has_late_days = mine.late_days_left.is_some_and(|days| days > 0);
+    if !has_late_days && mine.late_policy.is_none_or(|policy| policy.deduct == 0) {
+        return None;
+    }
+    let consequence = if has_late_days { "uses late days" } else { "costs points" };
+    let cost = describe_penalty(mine.late_policy, mine.late_days_left)?;
+    Some(format!("{assignment} was due {at} ({ago}). Submitting now {consequence}: {cost}."))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_days_are_described_before_deduction() {
+        let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
+        let daily = "10 % off for each day begun, down to 50 %";
+        assert_eq!(describe_penalty(Some(late), None).as_deref(), Some(daily));
+        assert_eq!(describe_penalty(Some(late), Some(1)), Some(format!("1 late day left, then {daily}")));
+        assert_eq!(describe_penalty(None, Some(0)).as_deref(), Some("0 late days left"));
+        let hourly = v1::LatePolicy { deduct: 50, interval: v1::LateInterval::Hour.into(), floor: 0 };
+        assert_eq!(describe_penalty(Some(hourly), None).as_deref(), Some("0.5 % off for each hour begun"));
+        assert_eq!(describe_penalty(Some(v1::LatePolicy::default()), None), None, "the policy has no late penalty");
+    }
+
+    #[test]
+    fn waived_lateness_uses_no_late_days() {
+        let graded = |late_waived| {
+            let grade = Some(v1::Grade { attempt: 1, late_waived, ..Default::default() });
+            timeliness(&v1::Submission { attempt: 1, late: true, late_days: 2, grade, ..Default::default() })
+        };
+        assert_eq!((&*graded(false), &*graded(true)), ("late, 2 late days used", "late"));
+    }
+
+    #[test]
+    fn warns_only_when_penalty_applies() {
+        let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 };
+        let mine = v1::MySubmissionState {
+            due_at_ms: Some(1_000),
+            late_policy: Some(late),
+            late_days_left: Some(3),
+            ..Default::default()
+        };
+        let warning_for = |mine: v1::MySubmissionState, now_ms| {
+            let assignment = Some(v1::Assignment { mine: Some(mine), ..Default::default() });
+            penalty_warning(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms })
+        };
+        let question = warning_for(mine, 7_200_000).expect("a warning about spending a late day");
+        assert!(question.contains("uses late days: 3 late days left, then 10 % off for each day begun."), "{question}");
+        let without_days = v1::MySubmissionState { late_days_left: Some(0), ..mine };
+        assert!(warning_for(without_days, 7_200_000).unwrap().contains("costs points"));
+        let free = v1::MySubmissionState { late_policy: None, late_days_left: None, ..mine };
+        let closed = v1::MySubmissionState { lock_at_ms: Some(2_000), ..mine };
+        let on_time = v1::MySubmissionState { submitted_at_ms: Some(500), ..mine };
+        assert_eq!(
+            [warning_for(mine, 500), warning_for(free, 9_000), warning_for(closed, 9_000), warning_for(on_time, 9_000)],
+            [const { None }; 4]
+        );
+    }
+}

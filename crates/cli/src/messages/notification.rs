@@ -1,0 +1,206 @@
+//! Subcommands that list the user's notifications and mark them as read.
+
+use std::collections::BTreeMap;
+
+use clap::{Args, Subcommand};
+use lectern_proto::v1::{self, Notification, NotificationKind};
+use lectern_session::{Result, Session, pages};
+use lectern_text as text;
+use lectern_text::format::rfc3339;
+use lectern_text::table::{cut, keep, spare};
+use serde_json::{Value, json};
+
+use crate::json;
+
+/// List notifications and mark them as read.
+#[derive(Subcommand, Debug)]
+pub enum NotificationCommand {
+    /// List notifications from the last four weeks, newest first.
+    ///
+    /// Notifications cover grades, answers, announcements, date changes, and work that you need to do or to grade.
+    List {
+        /// Only list unread notifications.
+        #[arg(long)]
+        unread: bool,
+    },
+    /// Mark some or all notifications as read.
+    Read(ReadArgs),
+}
+
+/// The notifications to mark as read.
+#[derive(Args, Debug)]
+#[group(required = true, multiple = false)]
+pub struct ReadArgs {
+    /// The notification ids, as shown in the list.
+    pub ids: Vec<String>,
+    /// Mark all notifications as read.
+    #[arg(long)]
+    pub all: bool,
+}
+
+/// Runs a notification subcommand.
+pub async fn run(command: NotificationCommand, session: &Session) -> Result<()> {
+    match command {
+        NotificationCommand::List { unread } => list(unread, session).await,
+        NotificationCommand::Read(ReadArgs { ids, all }) => {
+            if all {
+                mark_all_read(session).await?;
+            } else {
+                for (course, notification_ids) in group_by_course(fetch_unread(session).await?, &ids) {
+                    session.call(v1::MarkReadRequest { course, notification_ids, ..Default::default() }).await?;
+                }
+            }
+            let unread = fetch_unread(session).await?.len();
+            session.show(json!({ "unread": unread }), || match unread {
+                0 => "Nothing is unread.".into(),
+                unread => format!("{unread} unread."),
+            })
+        }
+    }
+}
+
+/// Groups the given ids by course, because the server needs the course to mark a notification as read. Ids that aren't
+/// in `unread` are dropped.
+fn group_by_course(unread: Vec<Notification>, ids: &[String]) -> BTreeMap<String, Vec<String>> {
+    let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for it in unread.into_iter().filter(|it| ids.contains(&it.id)) {
+        groups.entry(it.course_slug).or_default().push(it.id);
+    }
+    groups
+}
+
+/// Marks all notifications as read, repeating the call until none are left.
+pub async fn mark_all_read(session: &Session) -> Result<()> {
+    loop {
+        let marked = session.call(v1::MarkReadRequest { everything: true, ..Default::default() }).await?;
+        if marked.still_unread == 0 {
+            return Ok(());
+        }
+    }
+}
+
+async fn fetch_unread(session: &Session) -> Result<Vec<Notification>> {
+    let request = |page_token| v1::ListNotificationsRequest { unread_only: true, page_token, ..Default::default() };
+    pages::all(session, request).await
+}
+
+async fn list(unread_only: bool, session: &Session) -> Result<()> {
+    let request = |page_token| v1::ListNotificationsRequest { unread_only, page_token, ..Default::default() };
+    let all = pages::all(session, request).await?;
+    let value = json::list("notifications", all.iter().map(notification_json).collect());
+    session.show(value, || {
+        let rows = all.iter().map(|it| {
+            let new = if it.unread { "new" } else { "" };
+            vec![
+                new.into(),
+                it.course_slug.clone(),
+                it.title.clone(),
+                summarize(it),
+                text::time(it.at_ms),
+                it.id.clone(),
+            ]
+        });
+        let columns = [keep(""), keep("course"), cut("about"), keep("what"), spare("when"), spare("id")];
+        text::table(&columns, rows, if unread_only { "Nothing is unread." } else { "No notifications." })
+    })
+}
+
+/// Summarises a notification in a few words, such as `graded 8 / 10`.
+pub fn summarize(notification: &Notification) -> String {
+    match notification.kind() {
+        NotificationKind::Announcement => "announced".into(),
+        NotificationKind::Message => text::count(notification.count, "new message", "new messages"),
+        NotificationKind::Grade => {
+            format!(
+                "graded {} / {}",
+                text::points(notification.score.unwrap_or(0)),
+                text::points(notification.points_possible)
+            )
+        }
+        NotificationKind::Extension if notification.accepted => "late work accepted".into(),
+        NotificationKind::Extension => "late work declined".into(),
+        NotificationKind::TimeRequested => {
+            format!("{} for an extension", text::count(notification.count, "request", "requests"))
+        }
+        NotificationKind::TimeDeclined => "extension declined".into(),
+        NotificationKind::Dates => match notification.due_at_ms {
+            Some(due) => format!("due {} now", text::time(due)),
+            None => "other dates now".into(),
+        },
+        NotificationKind::Grading => format!("you grade {}", text::count(notification.count, "student", "students")),
+        NotificationKind::Assignment => "new assignment".into(),
+        NotificationKind::Starter => "starter files changed".into(),
+        NotificationKind::Material => "new material".into(),
+        NotificationKind::Deletion => match notification.due_at_ms {
+            Some(at) => format!("students' work is deleted {}", text::time(at)),
+            None => "students' work is deleted soon".into(),
+        },
+        NotificationKind::CheckFailed => {
+            format!("{} could not be checked", text::count(notification.count, "submission", "submissions"))
+        }
+        NotificationKind::GradesCorrected => {
+            format!(
+                "an upgrade corrected {}; see `gradebook final`",
+                text::count(notification.count, "grade", "grades")
+            )
+        }
+        NotificationKind::CheckerTotal => "the tests exceed their total".into(),
+        NotificationKind::Unspecified => String::new(),
+    }
+}
+
+fn notification_json(notification: &Notification) -> Value {
+    let or_null = |text: &str| if text.is_empty() { Value::Null } else { text.into() };
+    json!({
+        "id": notification.id, "kind": json::enum_name(notification.kind().as_str_name(), "NOTIFICATION_KIND"), "course": notification.course_slug,
+        "title": notification.title, "at": rfc3339(notification.at_ms), "unread": notification.unread, "count": notification.count,
+        "thread": (notification.thread_number > 0).then_some(notification.thread_number), "announcement": or_null(&notification.announcement_id),
+        "assignment": or_null(&notification.assignment_slug), "material": or_null(&notification.material_slug),
+        "score": json::score(notification.score), "due_at": json::time(notification.due_at_ms),
+        "accepted": (notification.kind() == NotificationKind::Extension).then_some(notification.accepted),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_proto::POINT;
+
+    use super::*;
+
+    #[test]
+    fn groups_unread_ids_by_course() {
+        let notification =
+            |course: &str, id: &str| Notification { course_slug: course.into(), id: id.into(), ..Default::default() };
+        let unread = vec![
+            notification("cs101", "grade-1"),
+            notification("hist1", "grade-2"),
+            notification("art2", "grade-3"),
+            notification("cs101", "grade-4"),
+        ];
+        let groups = group_by_course(unread, &["grade-4", "grade-1", "grade-2", "gone"].map(String::from));
+        let groups: Vec<(&str, String)> = groups.iter().map(|(course, ids)| (&**course, ids.join(" "))).collect();
+        assert_eq!(groups, [("cs101", "grade-1 grade-4".to_owned()), ("hist1", "grade-2".to_owned())]);
+    }
+
+    #[test]
+    fn summarizes_notifications_by_kind() {
+        let notification = |kind: NotificationKind| Notification { kind: kind.into(), count: 1, ..Default::default() };
+        let grade = Notification {
+            score: Some(8 * POINT),
+            points_possible: 10 * POINT,
+            ..notification(NotificationKind::Grade)
+        };
+        assert_eq!(summarize(&grade), "graded 8 / 10");
+        assert_eq!(summarize(&notification(NotificationKind::Message)), "1 new message");
+        assert_eq!(
+            summarize(&Notification { accepted: true, ..notification(NotificationKind::Extension) }),
+            "late work accepted"
+        );
+        assert_eq!(summarize(&notification(NotificationKind::Dates)), "other dates now");
+        assert_eq!(
+            summarize(&Notification { count: 12, ..notification(NotificationKind::Grading) }),
+            "you grade 12 students"
+        );
+        assert_eq!(summarize(&notification(NotificationKind::Material)), "new material");
+    }
+}

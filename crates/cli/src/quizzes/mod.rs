@@ -1,0 +1,5 @@
+//! Quizzes and practice questions.
+
+pub mod practice;
+pub mod quiz;
+pub mod quiz_json;

@@ -1,0 +1,104 @@
+//! Keeps track of the operations that screens have started, and of their live queries.
+
+use std::collections::BTreeMap;
+
+use lectern_client::Progress;
+
+use super::App;
+use crate::operation::{Answer, Operation, Started};
+use crate::program::Program;
+use crate::remote::RequestId;
+use crate::screen::{Cx, Issued, ScreenId, UpdateOutput, Work};
+
+/// The operations that haven't ended.
+pub(crate) struct Operations<P: Program> {
+    running: BTreeMap<RequestId, Started<P>>,
+    /// The operations that wait for a confirmation dialog, by the dialog's id.
+    held: BTreeMap<RequestId, Started<P>>,
+    /// The changes that got no answer, and so may or may not have been made.
+    undecided: Vec<(Option<ScreenId>, Operation<P>)>,
+}
+
+impl<P: Program> Default for Operations<P> {
+    fn default() -> Self {
+        Self { running: BTreeMap::new(), held: BTreeMap::new(), undecided: Vec::new() }
+    }
+}
+
+impl<P: Program> Operations<P> {
+    pub(crate) fn hold(&mut self, dialog: RequestId, started: Started<P>) {
+        self.held.insert(dialog, started);
+    }
+
+    /// Forgets everything of a closed screen, except its running changes.
+    pub(super) fn close(&mut self, screen: ScreenId) {
+        self.running.retain(|_, started| started.screen != Some(screen) || started.operation.is_change());
+        self.held.retain(|_, started| started.screen != Some(screen));
+        self.undecided.retain(|(owner, _)| *owner != Some(screen));
+    }
+}
+
+impl<P: Program> UpdateOutput<P> {
+    pub(crate) fn start(&mut self, mut started: Started<P>) {
+        let Operations { running, undecided, .. } = &mut self.operations;
+        let is_earlier_try = |(screen, earlier): &(Option<ScreenId>, Operation<P>)| {
+            *screen == started.screen && earlier.is_same_change(&started.operation)
+        };
+        if let Some(at) = undecided.iter().position(is_earlier_try) {
+            started.operation = undecided.swap_remove(at).1;
+        }
+        let request = RequestId(self.next_request);
+        self.next_request += 1;
+        started.status.is_running.set(true);
+        self.issued.push(Issued { to: started.screen, request, work: Work::Operation(started.operation.clone()) });
+        running.insert(request, started);
+    }
+}
+
+impl<P: Program> App<P> {
+    /// Starts the operation that waited for this dialog, or else tells the screen that the user accepted.
+    pub(super) fn accept_dialog(&mut self, screen: ScreenId, dialog: RequestId) {
+        match self.out.operations.held.remove(&dialog) {
+            Some(started) => self.out.start(started),
+            None => self.with_screen(screen, |screen, cx| screen.confirmed(dialog, cx)),
+        }
+    }
+
+    pub(super) fn operation_progressed(&self, request: RequestId, progress: Progress) {
+        if let Some(started) = self.out.operations.running.get(&request) {
+            started.status.progress.set(Some(progress));
+        }
+    }
+
+    pub(super) fn operation_answered(&mut self, request: RequestId, answer: Answer) {
+        let Some(Started { screen, operation, status, finish }) = self.out.operations.running.remove(&request) else {
+            return;
+        };
+        status.is_running.set(false);
+        let is_saved = operation.is_change() && answer.is_ok();
+        if operation.is_change() && answer.as_ref().is_err_and(|failure| failure.transient) {
+            self.out.operations.undecided.push((screen, operation));
+        }
+        let now_ms = self.now_ms();
+        finish(answer, &mut Cx { model: &mut self.model, now_ms, screen, out: &mut self.out });
+        match screen.filter(|id| self.is_open(*id)) {
+            Some(id) => self.with_screen(id, |screen, cx| {
+                if is_saved {
+                    screen.saved();
+                }
+                screen.poll(cx);
+                screen.answered(cx);
+            }),
+            None => self.each_screen(|screen, cx| screen.model_changed(cx)),
+        }
+    }
+
+    /// Starts the queries that are out of date. Those of hidden screens rarely are, because events wait for them.
+    pub(super) fn poll_queries(&mut self) {
+        self.each_screen(|screen, cx| {
+            while screen.poll(cx) {
+                screen.answered(cx);
+            }
+        });
+    }
+}

@@ -1,0 +1,198 @@
+//! A generic screen that shows one list. It loads the list on opening, reloads it after its own changes and those
+//! of others, and draws the loading and error states. Implement [`Listing`] to define a specific list.
+
+use ratatui::layout::Rect;
+
+use crate::action::{Action, OPEN, Scope};
+use crate::operation::{LiveData, Query};
+use crate::render_context::{Canvas, RenderContext};
+use crate::screen::{Cx, Screen, Unsaved};
+use crate::shared::SharedScreens;
+use crate::widgets::Part;
+use crate::widgets::live_table::LiveTable;
+use crate::widgets::preview::{self, Preview};
+
+/// The widget that holds a listing's loaded value and its rows.
+pub type Rows<P, L> = LiveTable<<L as Listing<P>>::Query, <L as Listing<P>>::Row>;
+
+/// The result of a listing's query.
+pub type Value<P, L> = <<L as Listing<P>>::Query as Query>::Output;
+
+/// The parts of a list screen that differ from list to list.
+pub trait Listing<P: SharedScreens>: Sized + 'static {
+    /// The type of one row.
+    type Row: 'static;
+    /// The query that loads the list.
+    type Query: Query;
+
+    /// The actions that need a selected row.
+    const ROW_ACTIONS: &'static [Action] = &[OPEN];
+    /// The width that the list needs when a preview is shown beside it. The list always gets at least half of the
+    /// screen.
+    const MIN_LIST_WIDTH: u16 = 0;
+    /// The reason shown for a disabled row action when no row is selected.
+    const NO_SELECTION_MESSAGE: &'static str = "Nothing is selected.";
+
+    /// Returns the screen's actions.
+    fn scope(&self) -> &'static Scope;
+
+    /// Creates the list widget, with no data loaded.
+    fn list(&self) -> Rows<P, Self>;
+
+    /// Returns the screen's name for the title line, such as `terms`.
+    fn title(&self) -> String;
+
+    /// Returns the heading on the list's border, such as `Join codes of cs101`. If the heading is empty, no border is
+    /// drawn.
+    fn heading(&self, _rows: &Rows<P, Self>) -> String {
+        String::new()
+    }
+
+    /// Performs a list-specific action, such as opening the selected row. Returns false if the action was not handled.
+    fn act(&mut self, _action: &Action, _rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) -> bool {
+        false
+    }
+
+    /// Returns the reason why an action is currently disabled. The screen itself checks whether a row is selected, so
+    /// this method doesn't have to.
+    fn disabled(&self, _action: &Action, _rows: &Rows<P, Self>) -> Option<String> {
+        None
+    }
+
+    /// Returns a value that this or another screen loaded earlier, to show while the list is loading.
+    fn cached(&self, _model: &P::Model) -> Option<Value<P, Self>> {
+        None
+    }
+
+    /// Caches a newly loaded value in the model, for other screens to use.
+    fn store_in_cache(&self, _value: &Value<P, Self>, _model: &mut P::Model) {}
+
+    /// Called when the screen opens, to request any data needed besides the list.
+    fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
+
+    /// Called when the list or one of the listing's own tickets has got its result.
+    fn answered(&mut self, _rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) {}
+
+    /// Called when the screen above this one closes. Use this to pick up any result that the closed screen left in the
+    /// model.
+    fn resumed(&mut self, _model: &mut P::Model) {}
+
+    /// Returns any unsaved text that would be lost if the screen were closed now.
+    fn unsaved(&self) -> Option<Unsaved> {
+        None
+    }
+
+    /// Returns the time at which the screen next needs redrawing without any input.
+    fn wakes_at(&self, _rows: &Rows<P, Self>, _now_ms: i64) -> Option<i64> {
+        None
+    }
+
+    /// Returns whether this screen should close together with the screen above it. If so, a choice that the user made
+    /// on the upper screen is passed directly to the screen below both.
+    fn should_close(&self, _model: &P::Model) -> bool {
+        false
+    }
+
+    /// Returns a preview of the selected row, `width` columns wide, to show beside the list on wide screens. If this
+    /// returns `None`, the list uses the full width.
+    fn preview(&self, _row: &Self::Row, _model: &P::Model, _width: u16, _ctx: &RenderContext) -> Option<Preview> {
+        None
+    }
+
+    /// Draws the list. Override this to draw extra text around the rows.
+    fn view(&self, rows: &Rows<P, Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        rows.view(area, canvas);
+    }
+}
+
+/// The screen that displays a `Listing`.
+pub struct ListScreen<P: SharedScreens, L: Listing<P>> {
+    listing: L,
+    rows: Rows<P, L>,
+}
+
+impl<P: SharedScreens, L: Listing<P>> ListScreen<P, L> {
+    /// Creates the screen. The list is loaded when the screen opens.
+    pub fn new(listing: L) -> Self {
+        let rows = listing.list();
+        Self { listing, rows }
+    }
+}
+
+impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
+    fn scope(&self) -> &'static Scope {
+        self.listing.scope()
+    }
+
+    fn title(&self, _model: &P::Model) -> String {
+        self.listing.title()
+    }
+
+    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        let lacks_row = || L::ROW_ACTIONS.contains(action) && self.rows.selected().is_none();
+        self.listing.disabled(action, &self.rows).or_else(|| lacks_row().then(|| L::NO_SELECTION_MESSAGE.into()))
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, P>) {
+        self.rows.set_cached(self.listing.cached(cx.model));
+        self.listing.opened(cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
+        if self.listing.should_close(cx.model) {
+            return cx.pop();
+        }
+        self.listing.resumed(cx.model);
+        self.rows.live().reload();
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
+        self.listing.act(action, &mut self.rows, cx) || self.rows.act(action)
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.rows)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.rows)
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        vec![&mut self.rows]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        if let Some(value) = self.rows.live().arrived() {
+            self.listing.store_in_cache(value, cx.model);
+        }
+        self.listing.answered(&mut self.rows, cx);
+    }
+
+    fn saved(&mut self) {
+        self.rows.live().reload();
+    }
+
+    fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {
+        self.listing.unsaved()
+    }
+
+    fn wakes_at(&self, _model: &P::Model, now_ms: i64) -> Option<i64> {
+        self.listing.wakes_at(&self.rows, now_ms)
+    }
+
+    fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let (list, preview_area) = preview::beside(area, L::MIN_LIST_WIDTH, canvas.ctx);
+        let previewed = preview_area.zip(self.rows.selected()).and_then(|(preview_area, row)| {
+            let preview = self.listing.preview(row, model, preview::content_width(preview_area), canvas.ctx)?;
+            Some((preview_area, preview))
+        });
+        let area = if previewed.is_some() { list } else { area };
+        if let Some((preview_area, preview)) = previewed {
+            preview.view(preview_area, canvas);
+        }
+        let heading = self.listing.heading(&self.rows);
+        let inner = if heading.is_empty() { area } else { canvas.pane(area, &heading, true) };
+        self.listing.view(&self.rows, inner, canvas);
+    }
+}

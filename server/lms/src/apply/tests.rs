@@ -1,0 +1,118 @@
+use lectern_proto::internal::v1::{Advance, CourseRecord, FoundCluster, RaiseFeatureLevel};
+use lectern_proto::v1::{CourseState, SignOutRequest};
+
+use super::*;
+use crate::store::encode;
+use crate::store::memory::MemoryStore;
+
+const SEED: &str = "01K40000000000000000000000";
+
+fn command(stamped_at_ms: i64, body: Body) -> Command {
+    Command { version: COMMAND_VERSION, stamped_at_ms, id_seed: SEED.into(), body: Some(body), ..Command::default() }
+}
+
+fn advance(stamped_at_ms: i64) -> Command {
+    command(stamped_at_ms, Body::Advance(Advance::default()))
+}
+
+/// Applies an encoded command to `store` and commits the changes.
+fn run(store: &mut MemoryStore, bytes: &[u8]) -> std::result::Result<Applied, ApplyError> {
+    let mut overlay = Overlay::new(store);
+    let applied = apply(2, 1, bytes, &mut overlay)?;
+    let changes = overlay.into_changes();
+    store.commit(changes);
+    Ok(applied)
+}
+
+fn reason(applied: &Applied) -> &str {
+    match &applied.outcome.result {
+        Some(outcome::Result::Refusal(refusal)) => &refusal.reason,
+        _ => "",
+    }
+}
+
+#[test]
+fn time_never_runs_backwards() {
+    let mut store = MemoryStore::default();
+    let times = [1_000, 900, 1_500, -1].map(|stamp| run(&mut store, &advance(stamp).encode_to_vec()).unwrap().now_ms);
+    assert_eq!(times, [1_000, 1_000, 1_500, 1_500]);
+    assert_eq!(lookup::cluster(&store).unwrap().now_ms, 1_500);
+}
+
+#[test]
+fn refused_command_still_advances_time() {
+    let mut store = MemoryStore::default();
+    let applied = run(&mut store, &command(1_000, Body::SignOut(SignOutRequest {})).encode_to_vec()).unwrap();
+    assert_eq!((reason(&applied), applied.now_ms), ("NOT_SIGNED_IN", 1_000));
+    assert_eq!(lookup::cluster(&store).unwrap().now_ms, 1_000);
+}
+
+#[test]
+fn unknown_command_stops_the_node() {
+    let mut store = MemoryStore::default();
+    let newer = Command { version: COMMAND_VERSION + 1, ..advance(1) };
+    let unknown = Command { body: None, ..advance(1) };
+    for command in [newer, unknown] {
+        let error = run(&mut store, &command.encode_to_vec()).unwrap_err();
+        assert_eq!(error, ApplyError::UnknownCommand { index: 2, version: command.version });
+        assert!(error.to_string().contains("run the newer lectern-server"));
+    }
+    assert!(matches!(run(&mut store, &[0xFF]), Err(ApplyError::Undecodable { index: 2, .. })));
+    assert!(store == MemoryStore::default());
+}
+
+/// A cluster created by the first release can be raised to the minimum feature level. If the cluster already holds
+/// course data while it is below that level, the node stops instead.
+#[test]
+fn old_cluster_can_be_upgraded_unless_it_has_coursework() {
+    let mut store = MemoryStore::default();
+    let bootstrap = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };
+    let sign_out = command(2, Body::SignOut(SignOutRequest {})).encode_to_vec();
+    run(&mut store, &command(1, Body::FoundCluster(bootstrap)).encode_to_vec()).unwrap();
+    assert_eq!(lookup::cluster(&store).unwrap().feature_level, 1, "the cluster was bootstrapped at level 1");
+    assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");
+    let mut with_a_course = store.clone();
+    let (table, key) = (crate::store::tables::Table::Courses, b"course".to_vec());
+    let course = CourseRecord { state: CourseState::Available.into(), ..CourseRecord::default() };
+    with_a_course.commit(vec![crate::Change { table, key, value: Some(encode(&course)) }]);
+    assert_eq!(run(&mut with_a_course, &sign_out).unwrap_err(), ApplyError::TooOld { index: 2, level: 1 });
+    run(&mut store, &advance(2).encode_to_vec()).unwrap();
+    let rounds = store.range(crate::store::tables::Table::OutcomeRounds, &[], None, crate::store::Order::Ascending, 1);
+    assert!(rounds.unwrap().is_empty(), "no outcome rounds are created at the old level");
+    let raise = RaiseFeatureLevel { level: levels::FLOOR };
+    run(&mut store, &command(3, Body::RaiseFeatureLevel(raise)).encode_to_vec()).unwrap();
+    assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");
+}
+
+#[test]
+fn newer_record_format_stops_the_node() {
+    let mut store = MemoryStore::default();
+    let value = Some(vec![2, 0]);
+    store.commit(vec![crate::Change {
+        table: crate::store::tables::Table::Cluster,
+        key: lookup::CLUSTER_KEY.to_vec(),
+        value,
+    }]);
+    let error = run(&mut store, &advance(1).encode_to_vec()).unwrap_err();
+    let format = StoreError::UnknownFormat { table: crate::store::tables::Table::Cluster, format: 2 };
+    assert_eq!(error, ApplyError::Store(format));
+}
+
+#[test]
+fn rejects_invalid_id_seed() {
+    let mut store = MemoryStore::default();
+    let bootstrap = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });
+    let bad = Command { id_seed: "seed".into(), ..command(1, bootstrap) };
+    assert_eq!(reason(&run(&mut store, &bad.encode_to_vec()).unwrap()), "INVALID_ARGUMENT");
+}
+
+#[test]
+fn writes_of_refused_command_are_rolled_back() {
+    let mut store = MemoryStore::default();
+    // The `FoundCluster` handler writes the cluster record before it validates the admin username, which is empty here.
+    let bootstrap = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });
+    let applied = run(&mut store, &command(7, bootstrap).encode_to_vec()).unwrap();
+    assert_eq!((reason(&applied), applied.events.len()), ("INVALID_ARGUMENT", 0));
+    let cluster = lookup::cluster(&store).unwrap();
+    assert_eq!((cluster.cluster_id.as_str(), cluster.now_ms), ("", 7));
+}

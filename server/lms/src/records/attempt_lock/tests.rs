@@ -1,0 +1,234 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckerSettings, ChosenBy, OverriddenDate, OverrideSettings, TestVisibility};
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
+use crate::requests::coursework::{assignments, attempts};
+
+/// Chooses an attempt of `hw1` as `who`. If `who` is staff, `user` is the student to choose for.
+fn choose(class: &mut Class, who: &str, user: &str, attempt: u32) -> Result<Counted, String> {
+    let (course, assignment) = ("cs101".into(), "hw1".into());
+    let request = v1::ChooseAttemptRequest { course, assignment, attempt, user: user.into(), reason: String::new() };
+    let response: v1::ChooseAttemptResponse = class.world.run(who, Body::ChooseAttempt(request))?;
+    class.advance(0);
+    Ok(response.counted.unwrap())
+}
+
+fn counted(class: &Class, who: &str) -> Counted {
+    let request = v1::ListAttemptsRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.query(who, |view| attempts::list_attempts(view, &request)).unwrap().counted.unwrap()
+}
+
+fn post(class: &mut Class, users: &[&str], hide: bool) {
+    let users = users.iter().map(|&user| user.to_owned()).collect();
+    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), users, hide };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    class.advance(1);
+}
+
+fn grade(class: &mut Class, user: &str, attempt: u32) {
+    let (course, assignment, user) = ("cs101".into(), "hw1".into(), user.into());
+    let request = v1::SetGradeRequest { course, assignment, user, attempt, score: 4 * POINT, ..Default::default() };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+fn close_in(class: &mut Class, ms: i64) {
+    let at_ms = Some(class.world.now_ms + ms);
+    class.change_settings("hw1", |settings| (settings.due_at_ms, settings.lock_at_ms) = (at_ms, at_ms));
+}
+
+fn extend(class: &mut Class, user: &str) {
+    let date = Some(OverriddenDate { at_ms: Some(class.world.now_ms + 9 * HOUR_MS) });
+    class.set_override("hw1", user, OverrideSettings { due: date, lock: date, ..Default::default() });
+}
+
+/// Ada has two attempts, worth 10 and 4 points. Grades are posted by hand.
+fn two_attempts(settings: CheckerSettings) -> CheckFixture {
+    let mut checked = CheckFixture::new(settings);
+    checked.class.change_settings("hw1", |settings| settings.post_manually = true);
+    for text in ["10", "4"] {
+        checked.submit("ada", text);
+        checked.check_all();
+    }
+    checked
+}
+
+fn resubmit(checked: &mut CheckFixture, text: &str) -> Option<(i64, u32)> {
+    checked.submit("ada", text);
+    checked.check_all();
+    checked.class.advance(0);
+    checked.score(&checked.class.ada)
+}
+
+#[test]
+fn student_cannot_choose_attempt_after_closing() {
+    let CheckFixture { mut class, .. } = two_attempts(graded());
+    close_in(&mut class, HOUR_MS);
+    class.advance(HOUR_MS);
+    assert!(!choose(&mut class, "ada", "", 1).unwrap().locked);
+    class.advance(1);
+    for attempt in [0, 2] {
+        assert_eq!(choose(&mut class, "ada", "", attempt).unwrap_err(), "WRONG_STATE");
+    }
+    assert!(counted(&class, "ada").locked);
+    extend(&mut class, "ada");
+    assert_eq!(choose(&mut class, "ada", "", 2).unwrap().attempt, 2);
+}
+
+#[test]
+fn student_cannot_choose_attempt_after_posting() {
+    let mut checked = two_attempts(graded());
+    extend(&mut checked.class, "ada");
+    post(&mut checked.class, &[], false);
+    assert_eq!(choose(&mut checked.class, "ada", "", 1).unwrap_err(), "WRONG_STATE");
+    assert_eq!(choose(&mut checked.class, "ada", "ada", 1).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(checked.score(&checked.class.ada), Some((4, 2)));
+    post(&mut checked.class, &[], true);
+    choose(&mut checked.class, "ada", "", 1).unwrap();
+}
+
+#[test]
+fn staff_can_choose_attempt_after_posting() {
+    let mut checked = two_attempts(graded());
+    post(&mut checked.class, &[], false);
+    assert_eq!(choose(&mut checked.class, "tom", "ada", 3).unwrap_err(), "NOT_FOUND");
+    let counted = choose(&mut checked.class, "tom", "ada", 1).unwrap();
+    assert_eq!((counted.attempt, counted.chosen_by()), (1, ChosenBy::Staff));
+    assert_eq!(resubmit(&mut checked, "7"), Some((10, 1)));
+
+    checked.class.move_to("bob", "B");
+    checked.class.limit_to("tom", &["B"]);
+    assert_eq!(choose(&mut checked.class, "tom", "ada", 2).unwrap_err(), "NOT_FOUND");
+}
+
+#[test]
+fn attempt_choice_stays_unlocked_at_feature_level_9() {
+    let mut checked = two_attempts(graded());
+    checked.class.world.set_feature_level(9);
+    post(&mut checked.class, &[], false);
+    assert_eq!(choose(&mut checked.class, "tom", "ada", 1).unwrap_err(), "WRONG_ROLE");
+    assert!(!choose(&mut checked.class, "ada", "", 1).unwrap().locked);
+    assert_eq!(resubmit(&mut checked, "7"), Some((7, 3)));
+}
+
+#[test]
+fn resubmitting_does_not_change_posted_checker_grade() {
+    let mut checked = two_attempts(graded());
+    post(&mut checked.class, &[], false);
+    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
+    let shown = checked.class.world.query("ada", |view| assignments::get_assignment(view, &request)).unwrap();
+    assert!(shown.assignment.unwrap().mine.unwrap().resubmission_needs_staff);
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+    assert_eq!(resubmit(&mut checked, "9"), Some((4, 2)));
+    assert_eq!(counted(&checked.class, "ada").chosen_by(), ChosenBy::Posting);
+
+    extend(&mut checked.class, "ada");
+    assert_eq!(resubmit(&mut checked, "8"), Some((8, 5)));
+}
+
+#[test]
+fn resubmission_counts_only_after_due_date_is_postponed() {
+    let mut checked = two_attempts(graded());
+    post(&mut checked.class, &[], false);
+    let now_ms = checked.class.world.now_ms;
+    checked.class.postpone("hw1", now_ms + HOUR_MS / 2);
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+    checked.class.postpone("hw1", now_ms + 2 * HOUR_MS);
+    assert_eq!(resubmit(&mut checked, "8"), Some((8, 4)));
+}
+
+#[test]
+fn shortening_an_extension_does_not_make_resubmission_count() {
+    let mut checked = two_attempts(graded());
+    extend(&mut checked.class, "ada");
+    post(&mut checked.class, &[], false);
+    let date = Some(OverriddenDate { at_ms: Some(checked.class.world.now_ms + 2 * HOUR_MS) });
+    checked.class.set_override("hw1", "ada", OverrideSettings { due: date, lock: date, ..Default::default() });
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+}
+
+#[test]
+fn extra_attempt_counts_only_if_granted_after_posting() {
+    let mut checked = two_attempts(graded());
+    checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 1, ..Default::default() });
+    post(&mut checked.class, &[], false);
+    assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
+    checked.class.set_override("hw1", "ada", OverrideSettings { extra_attempts: 2, ..Default::default() });
+    assert_eq!(resubmit(&mut checked, "8"), Some((8, 4)));
+}
+
+#[test]
+fn only_removed_or_later_future_deadline_is_postponement() {
+    for (lock_before, lock_after, expected) in [
+        (None, Some(30), false),
+        (Some(30), Some(20), false),
+        (Some(5), Some(8), false),
+        (Some(5), Some(20), true),
+        (Some(20), None, true),
+    ] {
+        assert_eq!(
+            is_postponed((None, lock_before), (None, lock_after), 10),
+            expected,
+            "{lock_before:?} {lock_after:?}"
+        );
+    }
+}
+
+#[test]
+fn better_result_does_not_change_posted_grade() {
+    let mut checked = two_attempts(CheckerSettings { best_counts: true, ..graded() });
+    post(&mut checked.class, &[], false);
+    assert_eq!(resubmit(&mut checked, "010"), Some((10, 1)));
+}
+
+/// After the grade is posted, new work still counts, since a grader decides its score. But resubmitting an earlier
+/// attempt's files, even under other names, must not count. Otherwise the student could use that to choose an attempt.
+#[test]
+fn resubmitting_earlier_files_after_posting_does_not_count() {
+    let CheckFixture { mut class, .. } = CheckFixture::without_checker();
+    class.change_settings("hw1", |settings| settings.post_manually = true);
+    let submit = |class: &mut Class, name: &str, content: &[u8]| {
+        class.submit_files("ada", "hw1", &[(name, content)]).unwrap().counted.unwrap().attempt
+    };
+    submit(&mut class, "a.py", b"first");
+    submit(&mut class, "a.py", b"second");
+    grade(&mut class, "ada", 2);
+    post(&mut class, &[], false);
+    assert_eq!(submit(&mut class, "b.py", b"first"), 2);
+    assert_eq!(submit(&mut class, "a.py", b"third"), 4);
+}
+
+#[test]
+fn posting_grade_of_one_member_locks_whole_team() {
+    let mut class = Class::new();
+    class.team_up();
+    class.submit_as_team("hw1");
+    class.change_settings("hw1", |settings| settings.post_manually = true);
+    class.submit("bob", "hw1", "other words", "").unwrap();
+    grade(&mut class, "ada", 2);
+    post(&mut class, &["ada"], false);
+    assert_eq!(choose(&mut class, "bob", "", 1).unwrap_err(), "WRONG_STATE");
+    class.submit("bob", "hw1", "our words", "").unwrap();
+    assert_eq!(["ada", "bob"].map(|who| counted(&class, who).attempt), [2, 2]);
+    choose(&mut class, "ines", "bob", 1).unwrap();
+    assert_eq!(["ada", "bob"].map(|who| counted(&class, who).attempt), [1, 1]);
+}
+
+/// Hidden test results stay hidden after the deadline while the student has an unfinished upload. Otherwise the student
+/// could read them before deciding whether to finish or withdraw the upload.
+#[test]
+fn results_stay_hidden_while_upload_is_open() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "4");
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.report("robin", &lease, report_of(vec![test("hidden", 4, TestVisibility::AfterDueDate)]));
+    close_in(&mut checked.class, 1_000);
+    let pledge_id = checked.class.pledge_and_send("ada", "hw1");
+    checked.class.advance(HOUR_MS / 2);
+    assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 1);
+    let withdraw = Body::WithdrawPledge(v1::WithdrawPledgeRequest { pledge_id });
+    checked.class.world.run::<v1::WithdrawPledgeResponse>("ada", withdraw).unwrap();
+    assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 0);
+}

@@ -1,0 +1,114 @@
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::{POINT, v1};
+use proptest::prelude::*;
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+use crate::records::effective_attempt;
+
+#[test]
+fn row_round_trips_through_record() {
+    let cell = Cell {
+        context: CellContext::default(),
+        score: Some(0),
+        posted: true,
+        late: true,
+        needs_grading: true,
+        excused: true,
+        late_waived: true,
+        frozen: true,
+        wants_late_days: true,
+        paid_on_time: true,
+        missing: true,
+        attempts: 3,
+        graded_attempt: 2,
+        grade_revision: 9,
+        late_days: 4,
+    };
+    let record = Row::default().with_updated_cell(7, |it| *it = cell);
+    let record = Row::from_record(&record).unwrap().with_updated_cell(2, |it| it.attempts = 1);
+    let row = Row::from_record(&record).unwrap();
+    assert_eq!((row.cell(7), row.cell(2).attempts, row.cell(5)), (cell, 1, Cell::default()));
+    let damaged = GradebookRowRecord { scores: Vec::new(), ..record };
+    assert!(matches!(Row::from_record(&damaged), Err(StoreError::Damaged { .. })));
+}
+
+/// Builds the expected cell from the underlying grade, attempt and grading queue records.
+fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell {
+    let (mut cell, key) = (Cell::default(), key2(assignment_id, user_id));
+    if let Some(grade) = store.record(Table::Grades, &key).unwrap() {
+        cell.set_grade(&grade);
+    }
+    let effective = effective_attempt::of(store, assignment_id, user_id).unwrap();
+    cell.attempts = effective.attempts;
+    if let Some(counted) = effective.submission {
+        cell.set_counted_attempt(&counted);
+        cell.needs_grading = store.contains(Table::NeedsGrading, &key).unwrap();
+    }
+    cell
+}
+
+/// Runs one command that can change a cell. Refusals are ignored, since they change nothing.
+fn act(class: &mut Class, action: u8, assignment: &str, user: &str, score: i64) {
+    let (course, assignment, user) = ("cs101".to_owned(), assignment.to_owned(), user.to_owned());
+    let id = if user == "ada" { class.ada.clone() } else { class.bob.clone() };
+    let row = Row::read(&class.world.store, &class.course_id, &id).unwrap();
+    let cell = row.cell(if assignment == "hw1" { 1 } else { 2 });
+    class.world.now_ms += 600_000;
+    let _: std::result::Result<v1::SubmitResponse, String> = match action {
+        0 | 1 => class.world.run(
+            &user,
+            Body::Submit(v1::SubmitRequest { course, assignment, text: "work".into(), ..v1::SubmitRequest::default() }),
+        ),
+        6 => {
+            let due_at_ms = class.world.now_ms + (score - 5) * HOUR_MS;
+            class.postpone(&assignment, due_at_ms);
+            Ok(v1::SubmitResponse::default())
+        }
+        2 | 3 => {
+            let request = v1::SetGradeRequest {
+                course,
+                assignment,
+                user,
+                score: score * POINT,
+                attempt: cell.attempts.saturating_sub(u32::from(action == 3)),
+                base_revision: cell.grade_revision,
+                waive_late: score > 5,
+                ..v1::SetGradeRequest::default()
+            };
+            class
+                .world
+                .run::<v1::SetGradeResponse>("tom", Body::SetGrade(request))
+                .map(|_| v1::SubmitResponse::default())
+        }
+        _ => {
+            let request = v1::PostGradesRequest { course, assignment, users: Vec::new(), hide: action == 5 };
+            class
+                .world
+                .run::<v1::PostGradesResponse>("ines", Body::PostGrades(request))
+                .map(|_| v1::SubmitResponse::default())
+        }
+    };
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
+
+    #[test]
+    fn row_always_matches_underlying_records(
+        acts in prop::collection::vec((0_u8..7, any::<bool>(), any::<bool>(), 0_i64..10), 1..25),
+    ) {
+        let mut class = Class::new();
+        let ids = [class.assignment("hw1", 10, |_| {}), class.assignment("hw2", 10, |settings| settings.post_manually = false)];
+        for (what, first, ada, score) in acts {
+            act(&mut class, what, if first { "hw1" } else { "hw2" }, if ada { "ada" } else { "bob" }, score);
+        }
+        for user_id in [class.ada.clone(), class.bob.clone()] {
+            let row = Row::read(&class.world.store, &class.course_id, &user_id).unwrap();
+            for (at, id) in ids.iter().enumerate() {
+                let number = u32::try_from(at + 1).unwrap();
+                prop_assert_eq!(row.cell(number), expected_cell(&class.world.store, id, &user_id));
+            }
+        }
+    }
+}

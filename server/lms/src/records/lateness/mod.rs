@@ -1,0 +1,152 @@
+//! Applies a course's late policy: how many late days a submission spends, and how much is deducted from its grade.
+//!
+//! The functions that spend days and calculate deductions apply below feature level 10 (`rules/level9/`). From that level,
+//! `rules/settle/` derives both.
+
+use lectern_grading::late::{self, HOUR_MS, LateRule};
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, JudgementRecord, SubmissionRecord, Words};
+use lectern_proto::v1::{GradingPolicy, LateInterval};
+
+use crate::records::assignment::points_possible;
+use crate::records::gradebook_rows::{Cell, Row};
+use crate::records::policy;
+use crate::store::keys::key3;
+use crate::store::phrases::{because, trail};
+use crate::store::refusal::{Result, refuse};
+use crate::store::{Store, StoreExt, StoreResult, tables};
+
+/// 100%, in hundredths of a percent.
+const HUNDRED_PERCENT: u32 = 10_000;
+/// The maximum number of late days that a policy can give each student.
+const MAX_LATE_DAYS: u32 = 365;
+
+/// Refuses a policy with a percentage above 100, an invalid late interval or too many late days.
+pub(crate) fn check(policy: &GradingPolicy) -> Result<()> {
+    let late = policy.late.unwrap_or_default();
+    if late.deduct > HUNDRED_PERCENT
+        || late.floor > HUNDRED_PERCENT
+        || policy.missing_percent.is_some_and(|percent| percent > HUNDRED_PERCENT)
+    {
+        return refuse(because::more_than_all_points());
+    }
+    let interval = LateInterval::try_from(late.interval);
+    if interval.is_err() || (late.deduct > 0 && interval == Ok(LateInterval::Unspecified)) {
+        return refuse(because::no_late_interval());
+    }
+    if policy.late_days > MAX_LATE_DAYS {
+        return refuse(because::too_many_late_days(&MAX_LATE_DAYS));
+    }
+    Ok(())
+}
+
+/// Returns the due date that applies to an attempt, and whether the attempt is late. The due date at submission time
+/// applies, unless the due date has since been postponed.
+pub(crate) fn status(submission: &SubmissionRecord) -> JudgementRecord {
+    submission.eased.unwrap_or(JudgementRecord { due_at_ms: submission.due_at_ms, late: submission.late })
+}
+
+/// Returns whether an attempt counts as late.
+pub(crate) fn is_late(submission: &SubmissionRecord) -> bool {
+    status(submission).late
+}
+
+/// Returns how late an attempt is in milliseconds, or 0 if it is on time.
+fn late_ms(submission: &SubmissionRecord) -> i64 {
+    let JudgementRecord { due_at_ms, late } = status(submission);
+    due_at_ms.filter(|_| late).map_or(0, |due| submission.submitted_at_ms - due)
+}
+
+/// Returns how many days late an attempt is, rounded up. After each full day, there is an hour of tolerance before the
+/// next day is counted.
+pub(crate) fn days_late(submission: &SubmissionRecord) -> u32 {
+    late::days_late(late_ms(submission))
+}
+
+/// Returns how many late days an attempt spends, limited to the days that the student has left.
+pub(crate) fn days_spent(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    submission: &SubmissionRecord,
+) -> StoreResult<u32> {
+    let needed = days_late(submission);
+    if needed == 0 {
+        return Ok(0);
+    }
+    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    if policy.late_days == 0 {
+        return Ok(0);
+    }
+    let spent = total_days_spent(store, &assignment.course_id, user_id, Some(assignment.number))?;
+    Ok(needed.min(policy.late_days.saturating_sub(spent)))
+}
+
+/// Returns how many late days a student has spent, ignoring the assignment whose number is `except`.
+///
+/// Excused work spends no late days. Work with a waived late deduction spends none either, unless a newer attempt is
+/// waiting for a grade.
+fn total_days_spent(store: &dyn Store, course_id: &str, user_id: &str, except: Option<u32>) -> StoreResult<u32> {
+    let is_free = |cell: &Cell| cell.excused || (cell.late_waived && !cell.needs_grading);
+    let row = Row::read(store, course_id, user_id)?;
+    let spending = row.cells().filter(|(number, cell)| Some(*number) != except && !is_free(cell));
+    Ok(spending.map(|(_, cell)| cell.late_days).sum())
+}
+
+/// Returns how many late days a student has left in a course, or `None` if the policy gives no late days.
+pub(crate) fn late_days_left(
+    store: &dyn Store,
+    course_id: &str,
+    user_id: &str,
+    policy: &GradingPolicy,
+) -> StoreResult<Option<u32>> {
+    if policy.late_days == 0 {
+        return Ok(None);
+    }
+    Ok(Some(policy.late_days.saturating_sub(total_days_spent(store, course_id, user_id, None)?)))
+}
+
+/// Returns the late deduction for an attempt with the given entered score.
+pub(crate) fn deduction(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    submission: &SubmissionRecord,
+    entered: i64,
+) -> StoreResult<i64> {
+    let late_ms = late_ms(submission);
+    if late_ms == 0 {
+        return Ok(0);
+    }
+    let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
+    let rule = LateRule { policy: policy.late.unwrap_or_default() };
+    Ok(rule.deduction(entered, points_possible(assignment), late_ms, submission.late_days))
+}
+
+/// Returns a grade's late deduction, recalculated if the attempt's due date has been moved later. The deduction never
+/// increases.
+pub(crate) fn recalculated_deduction(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+) -> StoreResult<i64> {
+    let key = key3(&assignment.assignment_id, &grade.user_id, grade.attempt);
+    let attempt = store.record(tables::Submissions, &key)?;
+    match attempt.filter(|attempt| attempt.eased.is_some()) {
+        Some(eased) => Ok(deduction(store, assignment, &eased, grade.entered_score)?.min(grade.points_deducted)),
+        None => Ok(grade.points_deducted),
+    }
+}
+
+/// Describes an attempt's lateness for the audit trail, such as `on time` or `late by 30 hours, 2 late days`.
+pub(crate) fn describe(submission: &SubmissionRecord) -> Words {
+    if !is_late(submission) {
+        return trail::on_time();
+    }
+    let hours = (late_ms(submission) + HOUR_MS - 1) / HOUR_MS;
+    match submission.late_days {
+        0 => trail::late_by(&hours),
+        days => trail::late_by_with_days(&hours, &days),
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,290 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, AuditRecord, GradeRecord, ThreadMessageRecord};
+use lectern_proto::v1::{CourseState, ItemKind, SubmissionType, ThreadVisibility};
+
+use super::*;
+use crate::fixture::Class;
+use crate::requests::grading::grades;
+use crate::requests::messages::{notifications, threads};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
+use crate::restore::{RestoreParams, start_new_cluster};
+use crate::rules::usage;
+use crate::store::overlay::Overlay;
+use crate::store::tables::Table;
+use crate::store::{Order, levels};
+
+const DAY_MS: i64 = 24 * 60 * 60 * 1000;
+/// The tables that hold only students' work and activity.
+const WORK_TABLES: [Table; 17] = [
+    Table::Submissions,
+    Table::Counted,
+    Table::NeedsGrading,
+    Table::Drafts,
+    Table::DraftRevisions,
+    Table::QuizAttempts,
+    Table::Threads,
+    Table::ThreadMessages,
+    Table::ThreadReads,
+    Table::Accesses,
+    Table::Learners,
+    Table::Skills,
+    Table::Topics,
+    Table::Practice,
+    Table::ItemsSeen,
+    Table::Files,
+    Table::Chunks,
+];
+
+type TestResult<T> = std::result::Result<T, String>;
+
+fn set_retention_as(class: &mut Class, who: &str, request: v1::SetRetentionRequest) -> TestResult<v1::Retention> {
+    let response: v1::SetRetentionResponse = class.world.run(who, Body::SetRetention(request))?;
+    Ok(response.retention.unwrap())
+}
+
+fn keep_for_months(course: &str, keep_for_months: u32) -> v1::SetRetentionRequest {
+    v1::SetRetentionRequest { course: course.into(), months: Some(keep_for_months), ..Default::default() }
+}
+
+fn set_state(class: &mut Class, who: &str, state: CourseState, with_work: bool) -> TestResult<()> {
+    let (course, state) = ("cs101".into(), Some(state.into()));
+    let request = v1::UpdateCourseRequest { course, state, with_work, ..Default::default() };
+    class.world.run::<v1::UpdateCourseResponse>(who, Body::UpdateCourse(request)).map(drop)
+}
+
+fn create_thread(class: &mut Class, who: &str, body: &str) {
+    let (course, title, visibility) = ("cs101".into(), "Why?".into(), ThreadVisibility::Course.into());
+    let request = v1::CreateThreadRequest { course, title, body: body.into(), visibility, ..Default::default() };
+    class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).unwrap();
+}
+
+fn reply(class: &mut Class, who: &str, number: u64, body: &str) {
+    let request = v1::ReplyThreadRequest { course: "cs101".into(), number, body: body.into() };
+    class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
+}
+
+fn grade(class: &mut Class, user: &str, attempt: u32) {
+    let request = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: user.into(),
+        score: 8 * POINT,
+        feedback: "Well argued.".into(),
+        attempt,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+}
+
+/// Returns a class with every kind of student work. Ada has submitted files, a text and quiz answers. Bob has saved a
+/// draft and practised. Each has started a thread.
+fn class() -> Class {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[2])]);
+    let mut class = exam.class;
+    class.assignment("hw1", 10, |it| {
+        it.submission_types = vec![SubmissionType::Files.into(), SubmissionType::Text.into()];
+        it.post_manually = false;
+    });
+    class.submit_files("ada", "hw1", &[("essay.txt", b"my words")]).unwrap();
+    class.submit("ada", "hw1", "my better words", "").unwrap();
+    grade(&mut class, "ada", 2);
+    let draft = v1::SaveDraftRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        text: "private".into(),
+        ..Default::default()
+    };
+    class.world.run::<v1::SaveDraftResponse>("bob", Body::SaveDraft(draft)).unwrap();
+    create_thread(&mut class, "ada", "I do not see it.");
+    reply(&mut class, "ines", 1, "Look again.");
+    create_thread(&mut class, "bob", "Nor do I.");
+    reply(&mut class, "ada", 2, "My own words.");
+    add_items(&mut class, vec![item(ItemKind::Choice)]).unwrap();
+    let release = v1::ReleaseItemsRequest { course: "cs101".into(), items: vec![6], withdraw: false };
+    class.world.run::<v1::ReleaseItemsResponse>("tom", Body::ReleaseItems(release)).unwrap();
+    let practise = v1::PractiseRequest { course: "cs101".into(), topic: String::new() };
+    let asked: v1::PractiseResponse = class.world.run("bob", Body::Practise(practise)).unwrap();
+    let (number, answer) = (asked.question.unwrap().number, Some(chosen(&[1])));
+    let answer = v1::AnswerPracticeRequest { course: "cs101".into(), number, answer };
+    class.world.run::<v1::AnswerPracticeResponse>("bob", Body::AnswerPractice(answer)).unwrap();
+    let [student_id, reader_id] = [&class.ada, &class.bob].map(String::clone);
+    let (course_id, assignment_id) = (class.course_id.clone(), class.world.id());
+    let accesses = vec![v1::NotedAccess { course_id, assignment_id, student_id, reader_id }];
+    let noted = Body::NoteAccesses(v1::NoteAccessesRequest { accesses });
+    class.world.run::<v1::NoteAccessesResponse>("", noted).unwrap();
+    class
+}
+
+/// Returns ada's grades as she sees them: (assignment slug, score, is missing).
+fn grades_of_ada(class: &Class) -> Vec<(String, Option<i64>, bool)> {
+    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
+    let listed = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    listed.grades.into_iter().map(|it| (it.assignment_slug, it.grade.map(|grade| grade.score), it.missing)).collect()
+}
+
+/// Returns the deletion time from each of the user's deletion notices.
+fn notices(class: &Class, who: &str) -> Vec<Option<i64>> {
+    let request = v1::ListNotificationsRequest::default();
+    let listed = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
+    let deletions = listed.notifications.iter().filter(|it| it.kind() == NotificationKind::Deletion);
+    deletions.map(|it| it.due_at_ms).collect()
+}
+
+fn preview(class: &Class, who: &str, course: &str, user: &str) -> TestResult<v1::PreviewDeletionResponse> {
+    let request = v1::PreviewDeletionRequest { course: course.into(), user: user.into(), months: None };
+    class.world.query(who, |view| preview_deletion(view, &request))
+}
+
+fn work_row_counts(class: &Class) -> Vec<(Table, usize)> {
+    let counts = WORK_TABLES.into_iter().map(|table| (table, class.world.store.len(table)));
+    counts.filter(|(_, rows)| *rows > 0).collect()
+}
+
+fn audit_trail(class: &Class) -> Vec<(String, String)> {
+    let rows: Vec<(Vec<u8>, AuditRecord)> =
+        class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();
+    rows.into_iter().map(|(_, entry)| audit::render(entry)).map(|entry| (entry.action, entry.after)).collect()
+}
+
+#[test]
+fn deletes_expired_work_but_keeps_grades() {
+    let mut class = class();
+    assert_eq!(
+        work_row_counts(&class).len(),
+        WORK_TABLES.len() - 2,
+        "all tables but the grading queue and chosen attempts"
+    );
+    assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 6)).unwrap().deletes_at_ms, None);
+    set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
+    let previewed = preview(&class, "ines", "cs101", "").unwrap();
+    assert_eq!((previewed.submissions, previewed.threads, previewed.people), (3, 2, 1));
+    assert!(previewed.bytes > 0);
+    let deletes_at_ms = previewed.retention.unwrap().deletes_at_ms.unwrap();
+    assert_eq!(deletes_at_ms - class.world.now_ms, 181 * DAY_MS, "from September to March");
+    let (grades, before) = (grades_of_ada(&class), work_row_counts(&class));
+
+    class.advance(181 * DAY_MS - retention::NOTICE_MS - 1);
+    assert_eq!(notices(&class, "ines"), []);
+    class.advance(1);
+    assert_eq!(notices(&class, "ines"), [Some(deletes_at_ms)]);
+    assert!(notices(&class, "tom").is_empty() && notices(&class, "ada").is_empty());
+    class.advance(retention::NOTICE_MS - 1);
+    assert_eq!(work_row_counts(&class), before);
+
+    class.world.now_ms += 1;
+    while crate::jobs::next_due(&class.world.store).unwrap().is_some_and(|due| due <= class.world.now_ms) {
+        class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+        assert_eq!(grades_of_ada(&class), grades, "grades stay readable while work is deleted");
+        let listed = class.world.query("ines", |view| {
+            threads::list_threads(view, &v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() })
+        });
+        assert!(listed.is_ok());
+    }
+    assert_eq!(work_row_counts(&class), []);
+    let kept: Vec<(Vec<u8>, GradeRecord)> =
+        class.world.store.records(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
+    assert!(!kept.is_empty() && kept.iter().all(|(_, grade)| grade.feedback.is_empty()));
+    assert_eq!(usage::student_bytes(&class.world.store, &class.course_id, &class.ada), Ok(0));
+    let last = audit_trail(&class).pop().unwrap();
+    assert_eq!(last, ("course.work".into(), "3 submissions and 2 threads deleted".into()));
+    assert_eq!(set_state(&mut class, "ines", CourseState::Available, false), Err("WRONG_STATE".into()));
+    assert_eq!(preview(&class, "ines", "cs101", "").unwrap().submissions, 0);
+}
+
+#[test]
+fn expired_work_is_deleted_again_after_restore() {
+    let mut class = class();
+    set_retention_as(&mut class, "ines", keep_for_months("cs101", 6)).unwrap();
+    set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
+    let backup = class.world.store.clone();
+    class.advance(200 * DAY_MS);
+    assert_eq!(work_row_counts(&class), []);
+    class.world.store = backup;
+    assert!(!work_row_counts(&class).is_empty());
+    let audit_id = class.world.id();
+    let restored = RestoreParams { cluster_id: "NEW", backup_id: "B", audit_id: &audit_id, index: class.world.index };
+    let mut overlay = Overlay::new(&class.world.store);
+    start_new_cluster(&mut overlay, restored).unwrap();
+    overlay.keep(levels::NEWEST);
+    let changes = overlay.into_changes();
+    class.world.store.commit(changes);
+    class.end_outage(200 * DAY_MS);
+    class.advance(0);
+    assert_eq!(work_row_counts(&class), []);
+}
+
+/// Only administrators set the server-wide rule and its minimum retention period. A changed rule deletes nothing until
+/// the notice period has passed.
+#[test]
+fn changed_rule_respects_minimum_and_notice_period() {
+    let mut class = class();
+    set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
+    class.advance(300 * DAY_MS);
+    let rule = v1::SetRetentionRequest { months: Some(6), least_months: Some(4), ..Default::default() };
+    assert_eq!(set_retention_as(&mut class, "ines", rule.clone()), Err("WRONG_ROLE".into()));
+    set_retention_as(&mut class, "root", rule).unwrap();
+    assert_eq!(set_retention_as(&mut class, "root", keep_for_months("", 3)), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 3)), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(set_retention_as(&mut class, "tom", keep_for_months("cs101", 6)), Err("WRONG_ROLE".into()));
+    assert_eq!(
+        set_retention_as(&mut class, "ines", v1::SetRetentionRequest { course: "cs101".into(), ..Default::default() }),
+        { Err("INVALID_ARGUMENT".into()) }
+    );
+    class.advance(retention::NOTICE_MS - 1);
+    assert!(!work_row_counts(&class).is_empty());
+    assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 0)).unwrap().deletes_at_ms, None);
+    class.advance(1);
+    assert!(!work_row_counts(&class).is_empty(), "this course keeps its work");
+    let by_default = v1::SetRetentionRequest { course: "cs101".into(), by_default: true, ..Default::default() };
+    let after_ms =
+        set_retention_as(&mut class, "ines", by_default).unwrap().deletes_at_ms.unwrap() - class.world.now_ms;
+    assert_eq!(after_ms, retention::NOTICE_MS);
+    class.advance(after_ms);
+    assert_eq!(work_row_counts(&class), []);
+}
+
+#[test]
+fn erasing_user_deletes_only_their_work() {
+    let mut class = class();
+    class.team_up();
+    class.submit_as_team("lab1");
+    let ada = class.ada.clone();
+    let previewed = preview(&class, "root", "", "ada").unwrap();
+    assert_eq!((previewed.submissions, previewed.threads, previewed.people), (4, 1, 1));
+    assert_eq!(preview(&class, "ines", "", "ada").unwrap_err(), "WRONG_ROLE");
+    let erase = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
+    class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(erase)).unwrap();
+    class.advance(1_000);
+    let store = &class.world.store;
+    let submissions = store.prefix(Table::Submissions, &[], None, Order::Ascending, 9).unwrap();
+    assert_eq!(submissions.len(), 2, "the team's work stays, for each of its members");
+    let remaining = preview(&class, "ines", "cs101", "").unwrap();
+    assert_eq!(remaining.submissions, 2, "deleted submissions are not counted");
+    let store = &class.world.store;
+    let tables = [Table::Files, Table::QuizAttempts, Table::Threads, Table::Drafts].map(|table| store.len(table));
+    assert_eq!(tables, [0, 0, 1, 1]);
+    let messages: Vec<(_, ThreadMessageRecord)> =
+        store.records(Table::ThreadMessages, &[], None, Order::Ascending, 9).unwrap();
+    let bodies: Vec<&str> = messages.iter().map(|(_, message)| &*message.body).collect();
+    assert_eq!(bodies, ["Nor do I.", ""]);
+    let kept = store.prefix(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
+    assert!(kept.iter().any(|(key, _)| key.ends_with(ada.as_bytes())), "grades stay");
+}
+
+#[test]
+fn admin_deletes_course_with_work_and_grades() {
+    let mut class = class();
+    assert_eq!(set_state(&mut class, "root", CourseState::Deleted, true), Err("WRONG_STATE".into()));
+    set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
+    assert_eq!(set_state(&mut class, "root", CourseState::Deleted, false), Err("WRONG_STATE".into()));
+    assert_eq!(set_state(&mut class, "ines", CourseState::Deleted, true), Err("WRONG_ROLE".into()));
+    set_state(&mut class, "root", CourseState::Deleted, true).unwrap();
+    class.advance(0);
+    assert_eq!(work_row_counts(&class), []);
+    let tables = [Table::Grades, Table::GradebookRows, Table::FinalGrades, Table::Usage];
+    // The usage row for the course as a whole remains.
+    assert_eq!(tables.map(|table| class.world.store.len(table)), [0, 0, 0, 1]);
+    assert!(audit_trail(&class).iter().any(|(action, _)| action == "grade.set"), "the audit trail is kept");
+}

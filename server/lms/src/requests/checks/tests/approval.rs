@@ -1,0 +1,117 @@
+//! Tests of checker approval by administrators, custom container images, and trial runs of new checkers.
+
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckLease, CheckState, CheckerSettings, Trial};
+
+use crate::requests::checks;
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::coursework::files;
+use crate::store::tables::Table;
+
+/// Uploads tests with a setup script. Returns true if they are approved.
+fn upload(checked: &mut CheckFixture, who: &str, tests: &[u8], setup_digest: &[u8]) -> bool {
+    let upload_id = checked.class.upload(who, &[("tests.zip", tests)]);
+    let request = v1::SetCheckerRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        settings: Some(CheckerSettings { upload_id, has_setup: true, setup_approved: true, ..graded() }),
+        base_version: checked.checker("ines").checker.map_or(0, |checker| checker.version),
+        setup_digest: setup_digest.to_vec(),
+        ..Default::default()
+    };
+    let set: v1::SetCheckerResponse = checked.class.world.run(who, Body::SetChecker(request)).unwrap();
+    set.checker.unwrap().settings.unwrap().setup_approved
+}
+
+fn lease(checked: &mut CheckFixture) -> Option<CheckLease> {
+    let request = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
+    checked.class.world.run::<v1::LeaseChecksResponse>("robin", Body::LeaseChecks(request)).unwrap().leases.pop()
+}
+
+fn report(checked: &mut CheckFixture, lease: CheckLease, trial: Trial) {
+    let CheckLease { check_id, lease, .. } = lease;
+    let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
+    assert!(checked.class.world.run::<v1::ReportCheckResponse>("robin", Body::ReportCheck(request)).unwrap().accepted);
+}
+
+fn waiting(checked: &CheckFixture) -> usize {
+    let list = checked.class.world.query("root", |view| checks::list_approvals(view, &v1::ListApprovalsRequest {}));
+    list.unwrap().waiting.len()
+}
+
+#[test]
+fn new_tests_inherit_approval_if_setup_is_unchanged() {
+    let mut checked = CheckFixture::without_checker();
+    assert!(upload(&mut checked, "root", b"first", b"setup"));
+    let approved = checked.checker("ines").checker.unwrap().files;
+    // Each later upload inherits its approval from the first one. `third` is uploaded twice, to check that repeating an
+    // upload doesn't turn an inherited approval into an approval of the new files themselves.
+    for tests in [b"other", b"third", b"third"] {
+        assert!(upload(&mut checked, "ines", tests, b"setup"));
+        assert_eq!(checked.checker("ines").checker.unwrap().approved_files, approved);
+    }
+    assert!(checked.checker("ada").checker.unwrap().approved_files.is_empty());
+    assert!(!upload(&mut checked, "ines", b"fourth", b"new setup"));
+    assert_eq!((waiting(&checked), checked.class.world.store.len(Table::Files)), (1, 1));
+}
+
+#[test]
+fn old_runner_skips_checker_with_inherited_approval() {
+    let mut checked = CheckFixture::without_checker();
+    upload(&mut checked, "root", b"first", b"setup");
+    upload(&mut checked, "ines", b"second", b"setup");
+    checked.submit("ada", "7");
+    assert!(checked.lease("rita", 1).is_empty());
+    assert!(lease(&mut checked).unwrap().trial);
+    let tests = lease(&mut checked).unwrap().checker.unwrap();
+    assert!(
+        checked.class.world.query("robin", |view| files::open_file(view, &tests.approved_files[0].file_id)).is_ok()
+    );
+}
+
+#[test]
+fn checks_wait_if_trial_run_asks_for_approval() {
+    let mut checked = CheckFixture::new(graded());
+    let trial = lease(&mut checked).unwrap();
+    assert!(lease(&mut checked).is_none());
+    report(&mut checked, trial, Trial { needs_approval: true, problems: vec!["npm".into()], ..Trial::default() });
+    assert_eq!(checked.checker("ines").trial.unwrap().state(), CheckState::Failed);
+    assert_eq!(checked.checker("ada").trial, None);
+    checked.submit("ada", "7");
+    assert!(lease(&mut checked).is_none());
+    assert_eq!(waiting(&checked), 1);
+}
+
+#[test]
+fn container_image_is_approved_then_pinned_to_digest() {
+    let settings = |image: &str, setup_approved| CheckerSettings { image: image.into(), setup_approved, ..graded() };
+    let mut checked = CheckFixture::new(settings("grader:1", false));
+    assert!(lease(&mut checked).is_none());
+    checked.change("root", settings("grader:1", true)).unwrap();
+    let trial = lease(&mut checked).unwrap();
+    report(&mut checked, trial, Trial { pinned_image: "grader@sha256:1".into(), ..Trial::default() });
+    assert_eq!(checked.change("ines", settings("grader:1", true)).unwrap().pinned_image, "grader@sha256:1");
+    let other = checked.change("ines", settings("grader:2", true)).unwrap();
+    assert!(other.pinned_image.is_empty() && !other.settings.unwrap().setup_approved);
+}
+
+#[test]
+fn checker_with_custom_image_gets_submission_metadata() {
+    let checked = CheckFixture::new(CheckerSettings { image: "grader:1".into(), ..graded() });
+    assert!(checked.checker("ines").checker.unwrap().settings.unwrap().reads_metadata);
+}
+
+#[test]
+fn trusted_course_needs_no_approval() {
+    let mut checked = CheckFixture::without_checker();
+    let trust = |checked: &mut CheckFixture, who: &str, trusted| {
+        let request = v1::TrustCheckersRequest { course: "cs101".into(), trusted, reason: String::new() };
+        checked.class.world.run::<v1::TrustCheckersResponse>(who, Body::TrustCheckers(request)).is_ok()
+    };
+    assert!(!upload(&mut checked, "ines", b"first", b"a"));
+    assert!(!trust(&mut checked, "ines", true) && trust(&mut checked, "root", true));
+    assert_eq!(waiting(&checked), 0);
+    assert!(upload(&mut checked, "ines", b"second", b"b"));
+    trust(&mut checked, "root", false);
+    assert!(!upload(&mut checked, "ines", b"third", b"c"));
+}

@@ -1,0 +1,52 @@
+//! Tests who can access a checker's public tests.
+
+use lectern_proto::PUBLIC_TESTS;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckerSettings};
+
+use crate::fixture::HOUR_MS;
+use crate::fixture_files::declare;
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::coursework::files;
+
+/// Uploads files as a directory, so that the file names can be paths. Returns the upload id.
+pub(super) fn upload(checked: &mut CheckFixture, files: &[(&str, &[u8])]) -> String {
+    let declared = files.iter().map(|(name, data)| declare(name, data)).collect();
+    let request = v1::BeginUploadRequest { course: "cs101".into(), files: declared, directory: true };
+    let begun: v1::BeginUploadResponse = checked.class.world.run("ines", Body::BeginUpload(request)).unwrap();
+    let upload = begun.upload.unwrap();
+    checked.class.send_chunks("ines", &upload, files);
+    upload.upload_id
+}
+
+fn names(files: &[v1::FileRef]) -> Vec<&str> {
+    files.iter().map(|file| &*file.name).collect()
+}
+
+/// Students get only the public tests, and only while the assignment is open. Runners get only the checker's other
+/// files.
+#[test]
+fn students_can_only_read_public_tests() {
+    let mut checked = CheckFixture::without_checker();
+    let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
+    let set = checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
+    let readable = |checked: &CheckFixture| -> Vec<String> {
+        let read = |file: &v1::FileRef| checked.class.world.query("ada", |view| files::open_file(view, &file.file_id));
+        set.files.iter().filter_map(|file| read(file).ok()).map(|file| file.name).collect()
+    };
+    assert_eq!(names(&checked.checker("ada").checker.unwrap().files), [PUBLIC_TESTS]);
+    assert_eq!(readable(&checked), [PUBLIC_TESTS]);
+    checked.submit("ada", "7");
+    assert_eq!(names(&checked.lease("robin", 1).remove(0).checker.unwrap().files), ["tests.zip"]);
+
+    let later_ms = checked.class.world.now_ms + HOUR_MS;
+    checked.class.change_settings("hw1", |settings| settings.unlock_at_ms = Some(later_ms));
+    assert!(checked.checker("ada").checker.unwrap().files.is_empty() && readable(&checked).is_empty());
+}
+
+#[test]
+fn rejects_checker_with_only_public_tests() {
+    let mut checked = CheckFixture::without_checker();
+    let upload_id = upload(&mut checked, &[(PUBLIC_TESTS, b"some")]);
+    assert_eq!(checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap_err(), "INVALID_ARGUMENT");
+}

@@ -1,0 +1,203 @@
+//! Tests of public runs, in which a student runs the public tests on a runner without submitting.
+
+use lectern_proto::PUBLIC_TESTS;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, CheckState, CheckerSettings, TestVisibility};
+
+use crate::fixture::HOUR_MS;
+use crate::fixture_files::declare;
+use crate::requests::checks;
+use crate::requests::checks::fixture::{CheckFixture, RequestResult, graded, report, report_of, test};
+use crate::requests::checks::tests::public::upload;
+use crate::requests::coursework::files;
+use crate::store::levels;
+use crate::store::tables::Table;
+
+const WORK: &[(&str, &[u8])] = &[("src/main.py", b"work")];
+const MINUTE_MS: i64 = 60_000;
+
+/// Returns a class with public tests and an idle runner.
+fn fixture(runs_per_day: Option<u32>) -> CheckFixture {
+    let mut checked = CheckFixture::without_checker();
+    let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
+    checked.change("ines", CheckerSettings { upload_id, runs_per_day, ..graded() }).unwrap();
+    checked.lease("robin", 0);
+    checked
+}
+
+fn begin(checked: &mut CheckFixture, who: &str) -> RequestResult<v1::BeginPublicRunResponse> {
+    let files = WORK.iter().map(|(name, data)| declare(name, data)).collect();
+    let request = v1::BeginPublicRunRequest { course: "cs101".into(), assignment: "hw1".into(), files };
+    checked.class.world.run(who, Body::BeginPublicRun(request))
+}
+
+fn queue(checked: &mut CheckFixture, who: &str) -> String {
+    let upload = begin(checked, who).unwrap().upload.unwrap();
+    checked.class.send_chunks(who, &upload, WORK);
+    let request = v1::QueuePublicRunRequest { run_id: upload.upload_id.clone() };
+    checked.class.world.run::<v1::QueuePublicRunResponse>(who, Body::QueuePublicRun(request)).unwrap();
+    upload.upload_id
+}
+
+fn get(checked: &CheckFixture, who: &str) -> Option<v1::PublicRun> {
+    let request = v1::GetPublicRunRequest { course: "cs101".into(), assignment: "hw1".into() };
+    checked.class.world.query(who, |view| checks::get_public_run(view, &request)).unwrap().run
+}
+
+fn state(checked: &CheckFixture, who: &str) -> (CheckState, u32) {
+    let run = get(checked, who).unwrap();
+    (run.check.unwrap().state(), run.runs_left)
+}
+
+fn rows(checked: &CheckFixture) -> [usize; 6] {
+    [Table::PublicRuns, Table::PublicRunQueue, Table::RunQuotas, Table::Files, Table::Chunks, Table::Uploads]
+        .map(|table| checked.class.world.store.len(table))
+}
+
+#[test]
+fn public_run_gives_result_but_no_grade() {
+    let mut checked = fixture(None);
+    let before = rows(&checked);
+    queue(&mut checked, "ada");
+    let lease = checked.lease("robin", 1).remove(0);
+    let opens = |who: &str, id: &str| checked.class.world.query(who, |view| files::open_file(view, id)).is_ok();
+    let tests = checked.checker("ines").checker.unwrap().files;
+    let readable: Vec<&str> = tests.iter().filter(|it| opens("robin", &it.file_id)).map(|it| &*it.name).collect();
+    assert_eq!(readable, [PUBLIC_TESTS]);
+    assert_eq!(lease.checker.as_ref().unwrap().files.len(), 1);
+    assert_eq!(
+        ["robin", "rita", "ines", "bob"].map(|who| opens(who, &lease.files[0].file_id)),
+        [true, false, false, false]
+    );
+
+    let result = report_of(vec![test("a", 7, TestVisibility::Visible), test("b", 9, TestVisibility::Hidden)]);
+    assert!(!checked.report("rita", &lease, result.clone()));
+    assert!(checked.report("robin", &lease, result.clone()) && checked.report("robin", &lease, result));
+    let check = get(&checked, "ada").unwrap().check.unwrap();
+    assert_eq!((check.report.unwrap().tests.len(), check.hidden_tests), (1, 1));
+    assert_eq!((get(&checked, "bob"), checked.check("ada", ""), checked.counts()), (None, None, [0; 4]));
+    assert_eq!(checked.score(&checked.class.ada), None);
+    assert_eq!(rows(&checked)[3..], before[3..], "the files are deleted at once");
+    checked.class.advance(24 * HOUR_MS);
+    assert_eq!(rows(&checked), before);
+}
+
+#[test]
+fn submissions_have_priority_over_public_runs() {
+    let mut checked = fixture(None);
+    let first = queue(&mut checked, "ada");
+    checked.submit("bob", "7");
+    queue(&mut checked, "bob");
+    let submission = checked.lease("robin", 2).remove(0);
+    assert_eq!(submission.text, "7");
+    assert!(checked.lease("robin", 1).is_empty(), "the last slot stays free");
+    checked.report("robin", &submission, report(7));
+    let leased: Vec<String> = checked.lease("robin", 2).into_iter().map(|lease| lease.check_id).collect();
+    assert_eq!(leased, [first]);
+}
+
+#[test]
+fn public_run_quota_resets_after_a_day() {
+    let mut checked = fixture(Some(2));
+    assert_eq!([(); 2].map(|()| begin(&mut checked, "ada").unwrap().run.unwrap().runs_left), [1, 0]);
+    assert_eq!(begin(&mut checked, "ada").unwrap_err(), "TOO_MANY");
+    assert_eq!(rows(&checked)[0], 1, "a run replaces the one before");
+    begin(&mut checked, "bob").unwrap();
+    checked.class.advance(24 * HOUR_MS);
+    assert_eq!(begin(&mut checked, "ada").unwrap_err(), "WRONG_STATE", "the runner is gone");
+    checked.lease("robin", 0);
+    begin(&mut checked, "ada").unwrap();
+}
+
+#[test]
+fn public_run_is_refused_if_tests_are_unavailable() {
+    assert_eq!(begin(&mut fixture(Some(0)), "ada").unwrap_err(), "WRONG_STATE");
+    let mut checked = fixture(None);
+    checked.set_stopped(true);
+    assert_eq!(begin(&mut checked, "ada").unwrap_err(), "WRONG_STATE");
+    checked.set_stopped(false);
+    let later_ms = checked.class.world.now_ms + HOUR_MS;
+    checked.class.change_settings("hw1", |settings| settings.unlock_at_ms = Some(later_ms));
+    assert_eq!(begin(&mut checked, "ada").unwrap_err(), "NOT_FOUND");
+    let settings = Some(CheckerSettings { runs_per_day: Some(0), ..graded() });
+    let set = Body::SetChecker(v1::SetCheckerRequest { settings, ..Default::default() });
+    assert_eq!(levels::required_level(&set), levels::PUBLIC_RUNS);
+}
+
+#[test]
+fn unfinished_run_is_retried_then_refunded_to_quota() {
+    let mut checked = fixture(Some(1));
+    queue(&mut checked, "ada");
+    let lost = checked.lease("robin", 1).remove(0);
+    checked.class.advance(3 * MINUTE_MS);
+    assert_eq!(state(&checked, "ada"), (CheckState::Waiting, 0));
+    assert_eq!(checked.lease("rita", 1).len(), 1);
+    assert!(!checked.report("robin", &lost, report(7)));
+    checked.class.advance(3 * MINUTE_MS);
+    assert_eq!(state(&checked, "ada"), (CheckState::Failed, 1));
+}
+
+#[test]
+fn only_owner_can_delete_public_run() {
+    let mut checked = fixture(None);
+    let run_id = queue(&mut checked, "ada");
+    for (who, left) in [("bob", [1, 1]), ("ada", [0, 0])] {
+        let request = Body::DeletePublicRun(v1::DeletePublicRunRequest { run_id: run_id.clone() });
+        checked.class.world.run::<v1::DeletePublicRunResponse>(who, request).unwrap();
+        assert_eq!(rows(&checked)[..2], left);
+    }
+}
+
+#[test]
+fn erasing_user_deletes_their_public_runs() {
+    let mut checked = fixture(None);
+    let before = rows(&checked);
+    queue(&mut checked, "ada");
+    begin(&mut checked, "bob").unwrap();
+    for user in ["ada", "bob"] {
+        let request = v1::EraseUserRequest { user: user.into(), reason: "asked".into(), with_work: true };
+        checked.class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+    }
+    checked.class.advance(0);
+    assert_eq!(rows(&checked), before);
+}
+
+/// An approval gives the tests' setup script network access. If it carried over to new public tests, an instructor
+/// could give any script network access.
+#[test]
+fn new_public_tests_need_new_approval() {
+    let mut checked = fixture(None);
+    let is_approved = |checked: &mut CheckFixture| {
+        queue(checked, "ada");
+        checked.lease("robin", 1).remove(0).checker.unwrap().settings.unwrap().setup_approved
+    };
+    let approved = CheckerSettings { setup_approved: true, ..graded() };
+    checked.change("root", approved.clone()).unwrap();
+    assert!(is_approved(&mut checked));
+    let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"other")]);
+    checked.change("ines", CheckerSettings { upload_id, ..approved }).unwrap();
+    assert!(!is_approved(&mut checked));
+}
+
+#[test]
+fn old_runner_skips_run_that_needs_image() {
+    let mut checked = fixture(None);
+    checked.change("root", CheckerSettings { image: "python:3".into(), setup_approved: true, ..graded() }).unwrap();
+    assert_eq!(checked.checker("ada").checker.unwrap().settings.unwrap().image, "python:3");
+    queue(&mut checked, "ada");
+    assert!(checked.lease("robin", 1).is_empty());
+}
+
+/// A runner repeats its request if the response was lost.
+#[test]
+fn retried_lease_request_returns_same_files() {
+    let mut checked = fixture(None);
+    queue(&mut checked, "ada");
+    // The first request leases the new checker's trial run. The second leases Ada's public run.
+    for key in ["trial", "run"] {
+        let request = v1::LeaseChecksRequest { process: key.into(), most: 1, prepares: true, ..Default::default() };
+        let mut ask = || checked.class.world.run_with_key("rita", key, Body::LeaseChecks(request.clone()));
+        assert_eq!(ask(), ask());
+    }
+    assert_eq!(state(&checked, "ada").0, CheckState::Running);
+}

@@ -1,0 +1,97 @@
+//! The home's list of due work.
+
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1;
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::assignment::{self, points_possible};
+use crate::records::dates::{self, EffectiveDates};
+use crate::records::quizzes::{attempt, quiz};
+use crate::records::submission;
+use crate::requests::checks::summary;
+use crate::requests::coursework::drafts;
+use crate::store::refusal::Result;
+
+/// The maximum number of due items to show.
+const MAX_DUE: usize = 20;
+
+/// An assignment that may be due, with the facts that decide it.
+pub(super) struct Candidate {
+    pub assignment: AssignmentRecord,
+    dates: EffectiveDates,
+    /// The posted score.
+    score: Option<i64>,
+    is_submitted: bool,
+    is_taking_quiz: bool,
+    has_pending_late_work: bool,
+}
+
+impl Candidate {
+    /// Reads the caller's state in an assignment. Returns `None` if the assignment isn't due.
+    pub(super) fn read(
+        view: &View<'_>,
+        access: &CourseAccess,
+        assignment: AssignmentRecord,
+        score: Option<i64>,
+        has_pending_late_work: bool,
+    ) -> Result<Option<Self>> {
+        let (id, user_id) = (&assignment.assignment_id, view.actor.user_id());
+        let candidate = Self {
+            dates: dates::effective(view.store, &access.course, &assignment, user_id)?,
+            score,
+            is_submitted: submission::attempts_used(view.store, id, user_id)? > 0,
+            is_taking_quiz: quiz::is_quiz(&assignment) && attempt::has_open_attempt(view.store, id, user_id)?,
+            has_pending_late_work,
+            assignment,
+        };
+        Ok(candidate.is_due(view.now_ms).then_some(candidate))
+    }
+
+    /// Returns true if the caller isn't excused from the assignment, and:
+    ///
+    /// * it is due in the future,
+    /// * it is a quiz that the caller is currently taking, or
+    /// * it still accepts submissions and the caller hasn't submitted.
+    ///
+    /// An assignment with a pending late-work request stays listed after the assignment closes.
+    fn is_due(&self, now_ms: i64) -> bool {
+        let Some(settings) = self.assignment.settings.as_ref().filter(|_| !self.dates.excused) else { return false };
+        let is_upcoming = self.is_taking_quiz || self.dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= now_ms);
+        let is_closed = self.dates.is_past_lock(now_ms) && !self.has_pending_late_work;
+        is_upcoming || (!is_closed && !self.is_submitted && dates::takes_submissions(settings))
+    }
+
+    fn to_item(&self, view: &View<'_>, access: &CourseAccess) -> Result<v1::DueItem> {
+        let Self { assignment, dates, .. } = self;
+        let (id, user_id) = (&assignment.assignment_id, view.actor.user_id());
+        let uploading = submission::is_uploading(view, id, user_id)?;
+        let is_overdue = assignment.settings.as_ref().is_some_and(|settings| dates.is_missing(settings, view.now_ms));
+        Ok(v1::DueItem {
+            assignment_id: id.clone(),
+            unlock_at_ms: dates.unlock_at_ms,
+            points_possible: points_possible(assignment),
+            course_slug: access.course.slug.clone(),
+            assignment_slug: assignment.slug.clone(),
+            title: assignment::title(assignment).into(),
+            due_at_ms: dates.due_at_ms,
+            lock_at_ms: dates.lock_at_ms,
+            submitted: self.is_submitted,
+            missing: is_overdue && !self.is_submitted && !uploading && !self.is_taking_quiz,
+            has_draft: drafts::has_any(view.store, id, user_id)?,
+            uploading,
+            score: self.score,
+            under_way: self.is_taking_quiz,
+            late_work_waits: self.has_pending_late_work,
+            tests: if self.is_submitted { summary::of_caller(view, &access.course.slug, assignment)? } else { None },
+        })
+    }
+}
+
+/// Returns the work that is due soonest. Work without a due date is sorted by its closing date, and work with neither
+/// comes last.
+pub(super) fn soonest(view: &View<'_>, mut all: Vec<(&CourseAccess, &Candidate)>) -> Result<Vec<v1::DueItem>> {
+    all.retain(|(_, candidate)| candidate.is_due(view.now_ms));
+    all.sort_by_key(|(_, candidate)| candidate.dates.due_at_ms.or(candidate.dates.lock_at_ms).unwrap_or(i64::MAX));
+    all.into_iter().take(MAX_DUE).map(|(access, candidate)| candidate.to_item(view, access)).collect()
+}

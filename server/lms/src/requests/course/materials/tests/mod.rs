@@ -1,0 +1,268 @@
+mod hidden;
+
+use lectern_proto::internal::v1::Advance;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::CourseState;
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+use crate::requests::course::materials::openings::list_openings;
+
+type TestResult<T> = std::result::Result<T, String>;
+
+fn create_module(class: &mut Class, name: &str, release_at_ms: Option<i64>) -> v1::Module {
+    let request = v1::CreateModuleRequest { course: "cs101".into(), name: name.into(), release_at_ms };
+    class.world.run::<v1::CreateModuleResponse>("tom", Body::CreateModule(request)).unwrap().module.unwrap()
+}
+
+fn create(
+    class: &mut Class,
+    file: &str,
+    change: impl FnOnce(&mut v1::CreateMaterialRequest),
+) -> TestResult<v1::Material> {
+    let upload_id = class.upload("tom", &[(file, b"content")]);
+    let mut request = v1::CreateMaterialRequest {
+        course: "cs101".into(),
+        slug: file.split('.').next().unwrap().into(),
+        title: format!("Title of {file}"),
+        upload_id,
+        ..v1::CreateMaterialRequest::default()
+    };
+    change(&mut request);
+    let created: v1::CreateMaterialResponse = class.world.run("tom", Body::CreateMaterial(request))?;
+    Ok(created.material.unwrap())
+}
+
+fn update(class: &mut Class, request: v1::UpdateMaterialRequest) -> TestResult<v1::Material> {
+    let request = v1::UpdateMaterialRequest { course: "cs101".into(), ..request };
+    let updated: v1::UpdateMaterialResponse = class.world.run("tom", Body::UpdateMaterial(request))?;
+    Ok(updated.material.unwrap())
+}
+
+fn visible_slugs(class: &Class, who: &str) -> Vec<String> {
+    let request = v1::ListMaterialsRequest { course: "cs101".into(), ..v1::ListMaterialsRequest::default() };
+    let listed = class.world.query(who, |view| list_materials(view, &request)).unwrap();
+    listed.materials.into_iter().map(|material| material.slug).collect()
+}
+
+fn get(class: &Class, who: &str, material: &str) -> TestResult<v1::Material> {
+    let request = v1::GetMaterialRequest { course: "cs101".into(), material: material.into() };
+    Ok(class.world.query(who, |view| get_material(view, &request))?.material.unwrap())
+}
+
+/// Both the material and its module must be released.
+#[test]
+fn student_sees_only_released_materials() {
+    let mut class = Class::new();
+    let soon = Some(class.world.now_ms + HOUR_MS);
+    let week2 = create_module(&mut class, "Week 2", soon);
+    create(&mut class, "open.md", |_| {}).unwrap();
+    create(&mut class, "dated.pdf", |request| request.release_at_ms = soon).unwrap();
+    let inside = create(&mut class, "inside.txt", |request| request.module_id = week2.module_id).unwrap();
+    let file_id = inside.file.unwrap().file_id;
+    let pages = v1::ReadPagesRequest { course: "cs101".into(), material: "inside".into(), ..Default::default() };
+    assert_eq!(visible_slugs(&class, "ada"), ["open"]);
+    assert_eq!(visible_slugs(&class, "tom"), ["open", "dated", "inside"]);
+    for hidden in ["dated", "inside", &inside.material_id] {
+        assert_eq!(get(&class, "ada", hidden).unwrap_err(), "NOT_FOUND", "{hidden}");
+    }
+    assert_eq!(class.world.query("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("ada", |view| material_file(view, &pages)).unwrap_err(), "NOT_FOUND");
+    let request = v1::ListModulesRequest { course: "cs101".into(), ..Default::default() };
+    assert_eq!(class.world.query("ada", |view| list_modules(view, &request)).unwrap().modules, []);
+
+    class.world.now_ms += HOUR_MS;
+    assert_eq!(visible_slugs(&class, "ada"), ["open", "dated", "inside"]);
+    assert!(class.world.query("ada", |view| files::open_file(view, &file_id)).is_ok());
+    assert_eq!(class.world.query("ada", |view| material_file(view, &pages)).unwrap().1.name, "inside.txt");
+    assert_eq!(class.world.query("eve", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
+    class.set_course_state(CourseState::Unpublished);
+    assert_eq!(class.world.query("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
+}
+
+#[test]
+fn watchers_are_notified_at_release_time() {
+    let mut class = Class::new();
+    let soon = class.world.now_ms + HOUR_MS;
+    let material = create(&mut class, "a.pdf", |request| request.release_at_ms = Some(soon)).unwrap();
+    let creation_event = class.world.events.iter().find(|event| event.kind == EventKind::Material).unwrap();
+    assert_eq!(creation_event.audience, Audience::Staff);
+    // Postponing the release leaves a stale entry in the schedule. No event may be sent when that entry comes due.
+    let moved = Some(soon + HOUR_MS);
+    update(
+        &mut class,
+        v1::UpdateMaterialRequest {
+            material: "a".into(),
+            release_at_ms: moved,
+            ..v1::UpdateMaterialRequest::default()
+        },
+    )
+    .unwrap();
+    let was_notified = |class: &Class| class.world.events.iter().any(|event| event.id == material.material_id);
+    class.world.now_ms = soon;
+    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    assert!(!was_notified(&class));
+    class.world.now_ms = soon + HOUR_MS;
+    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    assert!(was_notified(&class));
+    assert_eq!(class.world.events[0].audience, Audience::Course);
+}
+
+#[test]
+fn lists_materials_by_module_and_position() {
+    let mut class = Class::new();
+    let (one, two) = (create_module(&mut class, "One", None), create_module(&mut class, "Two", None));
+    for (slug, module_id) in [("a", &two.module_id), ("b", &one.module_id), ("c", &one.module_id)] {
+        create(&mut class, slug, |request| request.module_id.clone_from(module_id)).unwrap();
+    }
+    create(&mut class, "d", |_| {}).unwrap();
+    assert_eq!(visible_slugs(&class, "ada"), ["d", "b", "c", "a"]);
+    let first = v1::UpdateMaterialRequest { material: "c".into(), position: Some(0), ..Default::default() };
+    update(&mut class, first).unwrap();
+    assert_eq!(visible_slugs(&class, "ada"), ["d", "c", "b", "a"]);
+    let mut request = v1::ListMaterialsRequest { course: "cs101".into(), page_size: 3, ..Default::default() };
+    let page = class.world.query("ada", |view| list_materials(view, &request)).unwrap();
+    assert_eq!(page.materials.len(), 3);
+    request.page_token = page.next_page_token;
+    let page = class.world.query("ada", |view| list_materials(view, &request)).unwrap();
+    assert_eq!((&*page.materials[0].slug, &*page.next_page_token), ("a", ""));
+}
+
+#[test]
+fn detects_kind_from_file_extension() {
+    for (name, kind) in [
+        ("a.PDF", MaterialKind::Pdf),
+        ("a.txt", MaterialKind::Text),
+        ("a.b.md", MaterialKind::Markdown),
+        ("a.zip", MaterialKind::Other),
+        ("pdf", MaterialKind::Other),
+    ] {
+        assert_eq!(kind_of(name), kind, "{name}");
+    }
+}
+
+#[test]
+fn rejects_invalid_material_requests() {
+    let mut class = Class::new();
+    create(&mut class, "a.pdf", |_| {}).unwrap();
+    let twice = create(&mut class, "a.txt", |_| {});
+    assert_eq!(twice.unwrap_err(), "DUPLICATE_NAME");
+    assert_eq!(create(&mut class, "b.txt", |request| request.slug = "B!".into()).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(create(&mut class, "b.txt", |request| request.title = " ".into()).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(create(&mut class, "b.txt", |request| request.module_id = "x".into()).unwrap_err(), "NOT_FOUND");
+    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = "x".into()).unwrap_err(), "NOT_FOUND");
+    let two_files = class.upload("tom", &[("a", b"x"), ("b", b"y")]);
+    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = two_files).unwrap_err(), "INVALID_ARGUMENT");
+    let other_users_upload = class.upload("ines", &[("a", b"x")]);
+    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = other_users_upload).unwrap_err(), "NOT_FOUND");
+    for (who, reason) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
+        let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
+        let refused = class.world.run::<v1::DeleteMaterialResponse>(who, Body::DeleteMaterial(request));
+        assert_eq!(refused.unwrap_err(), reason, "{who}");
+    }
+}
+
+#[test]
+fn replacing_or_deleting_material_removes_file() {
+    let mut class = Class::new();
+    let before = create(&mut class, "a.pdf", |_| {}).unwrap().file.unwrap();
+    let upload_id = Some(class.upload("tom", &[("new.md", b"other content")]));
+    let request = v1::UpdateMaterialRequest { material: "a".into(), upload_id, ..Default::default() };
+    let after = update(&mut class, request).unwrap();
+    assert_eq!((after.kind(), &*after.file.as_ref().unwrap().name), (MaterialKind::Markdown, "new.md"));
+    assert_eq!(class.world.query("tom", |view| files::open_file(view, &before.file_id)).unwrap_err(), "NOT_FOUND");
+    let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
+    class.world.run::<v1::DeleteMaterialResponse>("tom", Body::DeleteMaterial(request)).unwrap();
+    class.advance(0);
+    for table in [Table::Materials, Table::MaterialsBySlug, Table::Files, Table::Chunks, Table::ChunkHolds] {
+        assert_eq!(class.world.store.len(table), 0, "{table:?}");
+    }
+    create(&mut class, "a.pdf", |_| {}).expect("the slug is free again");
+}
+
+#[test]
+fn only_empty_module_can_be_deleted() {
+    let mut class = Class::new();
+    let week1 = create_module(&mut class, "Week 1", None).module_id;
+    create(&mut class, "a.pdf", |request| request.module_id.clone_from(&week1)).unwrap();
+    let delete = |class: &mut Class, who: &str| {
+        let request = v1::DeleteModuleRequest { course: "cs101".into(), module_id: week1.clone() };
+        class.world.run::<v1::DeleteModuleResponse>(who, Body::DeleteModule(request)).map(|_| ())
+    };
+    assert_eq!(delete(&mut class, "tom"), Err("WRONG_STATE".into()));
+    let remove_from_module =
+        v1::UpdateMaterialRequest { material: "a".into(), module_id: Some(String::new()), ..Default::default() };
+    update(&mut class, remove_from_module).unwrap();
+    assert_eq!(delete(&mut class, "ada"), Err("WRONG_ROLE".into()));
+    assert_eq!(delete(&mut class, "tom"), Ok(()));
+    assert_eq!(class.world.store.len(Table::Modules), 0);
+    assert!(class.world.events.iter().any(|event| event.kind == EventKind::Module && event.id == week1));
+    assert_eq!(delete(&mut class, "tom"), Err("NOT_FOUND".into()));
+}
+
+#[test]
+fn student_who_reopens_material_is_counted_once() {
+    let mut class = Class::new();
+    create(&mut class, "a.pdf", |_| {}).unwrap();
+    for who in ["ada", "ada", "bob", "tom"] {
+        let request = v1::MarkOpenedRequest { course: "cs101".into(), material: "a".into() };
+        class.world.run::<v1::MarkOpenedResponse>(who, Body::MarkOpened(request)).unwrap();
+    }
+    assert!(get(&class, "ada", "a").unwrap().opened);
+    assert_eq!(get(&class, "ada", "a").unwrap().opened_count, 0, "the open count is hidden from students");
+    let staff_view = get(&class, "tom", "a").unwrap();
+    assert_eq!((staff_view.opened, staff_view.opened_count), (false, 2));
+}
+
+#[test]
+fn staff_see_when_students_first_opened_material() {
+    let mut class = Class::new();
+    create(&mut class, "a.pdf", |_| {}).unwrap();
+    let begin = class.world.now_ms;
+    for who in ["bob", "ada", "bob"] {
+        class.world.now_ms += 1;
+        let request = v1::MarkOpenedRequest { course: "cs101".into(), material: "a".into() };
+        class.world.run::<v1::MarkOpenedResponse>(who, Body::MarkOpened(request)).unwrap();
+    }
+    let openings = |who: &str, page_token: &str| -> TestResult<(Vec<(String, i64)>, String)> {
+        let request = v1::ListOpeningsRequest {
+            course: "cs101".into(),
+            material: "a".into(),
+            page_size: 1,
+            page_token: page_token.into(),
+        };
+        let page = class.world.query(who, |view| list_openings(view, &request))?;
+        let opened = page.openings.into_iter().map(|it| (it.student.unwrap().username, it.opened_at_ms - begin));
+        Ok((opened.collect(), page.next_page_token))
+    };
+    let (first, token) = openings("tom", "").unwrap();
+    let (second, end) = openings("tom", &token).unwrap();
+    assert_eq!([first, second], [[("ada".to_owned(), 2)], [("bob".to_owned(), 1)]]);
+    assert_eq!(end, "");
+    assert_eq!(openings("ada", "").unwrap_err(), "WRONG_ROLE", "students can't list who opened a material");
+}
+
+#[test]
+fn refuses_update_of_stale_revision() {
+    let mut class = Class::new();
+    create(&mut class, "a.md", |_| {}).unwrap();
+    let request = v1::UpdateMaterialRequest { material: "a".into(), base_revision: Some(0), ..Default::default() };
+    assert_eq!(update(&mut class, request.clone()).unwrap().revision, 1);
+    assert_eq!(update(&mut class, request).unwrap_err(), "STALE_REVISION");
+
+    let (course, module_id) = ("cs101".to_owned(), create_module(&mut class, "Week 1", None).module_id);
+    let request = v1::UpdateModuleRequest { course, module_id, base_revision: Some(0), ..Default::default() };
+    let mut send = || class.world.run::<v1::UpdateModuleResponse>("tom", Body::UpdateModule(request.clone()));
+    assert_eq!(send().unwrap().module.unwrap().revision, 1);
+    assert_eq!(send().unwrap_err(), "STALE_REVISION");
+}
+
+/// Release 0.2.0 has no revisions for materials, and old and new nodes must store identical records.
+#[test]
+fn has_no_revisions_below_level_10() {
+    let mut class = Class::new();
+    class.world.set_feature_level(levels::COURSE_FOLDERS - 1);
+    create(&mut class, "a.md", |_| {}).unwrap();
+    let request = v1::UpdateMaterialRequest { material: "a".into(), position: Some(7), ..Default::default() };
+    assert_eq!(update(&mut class, request).unwrap().revision, 0);
+}

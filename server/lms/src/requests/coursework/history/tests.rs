@@ -1,0 +1,455 @@
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{
+    AccountRights, CheckerSettings, CourseState, EnrollmentType, NotificationKind, SubmissionType,
+};
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+use crate::fixture_files::{bytes, declare};
+use crate::requests::admin::own_records;
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::coursework::files;
+use crate::requests::messages::notifications;
+use crate::rules::usage;
+use crate::store::lookup;
+use crate::store::tables::Table;
+
+type Result<T> = std::result::Result<T, String>;
+
+const WORK: (&str, &[u8]) = ("a.py", b"print(1)");
+
+/// Returns a class in which `hw1` accepts files. The class has a third student, Carl.
+fn class() -> Class {
+    let mut class = Class::new();
+    let (carl, course_id) = (class.world.person("carl", AccountRights::default()), class.course_id.clone());
+    class.world.enroll(&course_id, &carl, EnrollmentType::Student);
+    class.assignment("hw1", 10, |settings| settings.submission_types = vec![SubmissionType::Files.into()]);
+    class
+}
+
+/// Returns a class in which Ada and Bob work on `hw1` as a team.
+fn team_class() -> Class {
+    let mut class = class();
+    class.team_up();
+    update(&mut class, None, |request| request.settings.as_mut().unwrap().team_set = "labs".into()).unwrap();
+    class
+}
+
+fn set_members(class: &mut Class, members: &[&str]) {
+    let request = v1::SetTeamRequest {
+        course: "cs101".into(),
+        team_set: "labs".into(),
+        team: "Alpha".into(),
+        members: members.iter().map(|&name| name.to_owned()).collect(),
+        ..Default::default()
+    };
+    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(request)).unwrap();
+}
+
+/// Advances the clock by a second and updates `hw1`. If `starter` is given, a file with that content replaces the
+/// assignment's attachments.
+fn update(
+    class: &mut Class,
+    starter: Option<&str>,
+    change: impl FnOnce(&mut v1::UpdateAssignmentRequest),
+) -> Result<()> {
+    class.world.now_ms += 1_000;
+    let before = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
+    let mut request = v1::UpdateAssignmentRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        settings: before.settings,
+        attachments_upload_id: starter.map(|content| class.upload("ines", &[("walk.py", content.as_bytes())])),
+        revision: before.revision,
+        ..Default::default()
+    };
+    change(&mut request);
+    class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).map(drop)
+}
+
+fn history_before(class: &Class, who: &str, user: &str, before: u32) -> Result<v1::GetHistoryResponse> {
+    let request = v1::GetHistoryRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: user.into(),
+        attempt: 0,
+        before,
+    };
+    class.world.query(who, |view| get_history(view, &request))
+}
+
+fn history(class: &Class, who: &str) -> v1::GetHistoryResponse {
+    history_before(class, who, "", 0).unwrap()
+}
+
+/// Returns the file ids of the git packs in the latest attempt of `who`.
+fn packs(class: &Class, who: &str) -> Vec<String> {
+    let git = history(class, who).attempts.remove(0).git.unwrap();
+    git.packs.into_iter().map(|pack| pack.file_id).collect()
+}
+
+/// Builds a git push on top of the latest attempt, as `git-remote-lectern` does. Each `seed` gives a different commit.
+fn next_push(class: &Class, who: &str, seed: u8) -> v1::GitPush {
+    let latest = history(class, who).attempts.into_iter().next().unwrap_or_default();
+    v1::GitPush {
+        commit: format!("{seed:040x}"),
+        follows: latest.submission_id,
+        pack: Some(declare("pack", &bytes(seed, 5_000))),
+        base_attempt: if latest.extendable { latest.attempt } else { 0 },
+        master: false,
+    }
+}
+
+/// Announces a git push with a `Pledge` request and uploads its files, without submitting. Returns the pledge's id.
+fn upload(class: &mut Class, who: &str, push: v1::GitPush) -> Result<String> {
+    let pack = bytes(u8::from_str_radix(&push.commit[38..], 16).unwrap(), 5_000);
+    let request = v1::PledgeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        files: vec![declare(WORK.0, WORK.1)],
+        push: Some(push),
+        ..Default::default()
+    };
+    let pledge = class.world.run::<v1::PledgeResponse>(who, Body::Pledge(request))?.pledge.unwrap();
+    let session = pledge.upload.unwrap();
+    class.send_chunks(who, &session, &[WORK, ("pack", &pack)][..session.files.len()]);
+    Ok(pledge.pledge_id)
+}
+
+fn push(class: &mut Class, who: &str, seed: u8) -> v1::SubmitResponse {
+    let next = next_push(class, who, seed);
+    let pledge_id = upload(class, who, next).unwrap();
+    class.submit(who, "hw1", "", &pledge_id).unwrap()
+}
+
+fn can_read(class: &Class, who: &str, file_id: &str) -> bool {
+    class.world.query(who, |view| files::open_file(view, file_id)).is_ok()
+}
+
+fn used_bytes(class: &Class, user_id: &str) -> u64 {
+    usage::student_bytes(&class.world.store, &class.course_id, user_id).unwrap()
+}
+
+fn is_notified(class: &Class, who: &str) -> bool {
+    let request = v1::ListNotificationsRequest::default();
+    let listed = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
+    listed.notifications.iter().any(|it| it.kind() == NotificationKind::Starter)
+}
+
+#[test]
+fn git_pack_is_not_a_submitted_file() {
+    let mut class = class();
+    class.change_settings("hw1", |settings| {
+        (settings.allowed_extensions, settings.max_file_bytes) = (vec!["py".into()], 100);
+    });
+    assert_eq!(push(&mut class, "ada", 1).submission.unwrap().files.len(), 1);
+    let pack = &packs(&class, "ada")[0];
+    assert_eq!(["ada", "tom", "bob"].map(|who| can_read(&class, who, pack)), [true, true, false]);
+    assert_eq!(history_before(&class, "bob", "ada", 0).unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn chain_of_git_packs_restarts_after_twenty() {
+    let mut class = class();
+    let lengths = (1..=22).map(|seed| {
+        push(&mut class, "ada", seed);
+        packs(&class, "ada").len()
+    });
+    assert!(lengths.eq((1..=20).chain([1, 2])));
+}
+
+#[test]
+fn history_page_ends_at_attempt_with_git_pack() {
+    let mut class = class();
+    push(&mut class, "ada", 1);
+    push(&mut class, "ada", 2);
+    class.submit_files("ada", "hw1", &[WORK]).unwrap();
+    let page = |before| {
+        let page = history_before(&class, "ada", "", before).unwrap();
+        (page.attempts.iter().map(|it| it.attempt).collect::<Vec<_>>(), page.has_earlier)
+    };
+    assert_eq!([page(0), page(2)], [(vec![3, 2], true), (vec![1], false)]);
+}
+
+#[test]
+fn one_of_two_simultaneous_pushes_wins() {
+    let mut class = team_class();
+    // In the first round, both pushes start from an empty history.
+    for round in 0..2 {
+        let (of_ada, of_bob) = (next_push(&class, "ada", round), next_push(&class, "bob", 10 + round));
+        let ada = upload(&mut class, "ada", of_ada).unwrap();
+        let bob = upload(&mut class, "bob", of_bob.clone()).unwrap();
+        class.submit("ada", "hw1", "", &ada).unwrap();
+        assert_eq!(class.submit("bob", "hw1", "", &bob).unwrap_err(), "STALE_REVISION");
+        assert_eq!(upload(&mut class, "bob", of_bob).unwrap_err(), "STALE_REVISION");
+    }
+    assert_eq!(push(&mut class, "bob", 20).submission.unwrap().attempt, 3);
+}
+
+#[test]
+fn new_member_continues_team_history() {
+    let mut class = team_class();
+    push(&mut class, "carl", 1);
+    let of_carl = packs(&class, "carl");
+    push(&mut class, "ada", 2);
+    let of_team = packs(&class, "ada");
+    assert!(!can_read(&class, "carl", &of_team[0]));
+    set_members(&mut class, &["ada", "bob", "carl"]);
+    assert_eq!(packs(&class, "carl"), of_team);
+    assert!(history(&class, "carl").shared && can_read(&class, "carl", &of_team[0]));
+    assert!(!can_read(&class, "ada", &of_carl[0]), "he submitted it alone");
+
+    push(&mut class, "carl", 3);
+    assert_eq!(packs(&class, "bob").len(), 1, "other owners start a new chain");
+    set_members(&mut class, &["ada", "carl"]);
+    push(&mut class, "ada", 4);
+    assert_eq!(history(&class, "bob").attempts[0].attempt, 2);
+    assert!(!history(&class, "bob").shared && !can_read(&class, "bob", &packs(&class, "ada")[0]));
+}
+
+#[test]
+fn git_pack_uses_quota_of_student_who_pushed() {
+    let mut class = team_class();
+    push(&mut class, "ada", 1);
+    assert_eq!([&class.ada, &class.bob].map(|user_id| used_bytes(&class, user_id)), [5_008, 0]);
+}
+
+#[test]
+fn git_pack_over_quota_is_not_stored() {
+    let mut class = class();
+    class.change_course(|course| course.student_quota_bytes = 5_000);
+    assert!(push(&mut class, "ada", 1).submission.is_some());
+    assert_eq!((packs(&class, "ada").len(), used_bytes(&class, &class.ada)), (0, 8));
+}
+
+#[test]
+fn git_pack_based_on_unknown_attempt_is_dropped() {
+    let mut class = class();
+    let next = v1::GitPush { base_attempt: 7, ..next_push(&class, "ada", 1) };
+    let bad = v1::GitPush { commit: format!("--{}", &next.commit[2..]), ..next.clone() };
+    assert_eq!(upload(&mut class, "ada", bad).unwrap_err(), "INVALID_ARGUMENT");
+    let pledge_id = upload(&mut class, "ada", next).unwrap();
+    class.submit("ada", "hw1", "", &pledge_id).unwrap();
+    assert!(packs(&class, "ada").is_empty());
+}
+
+#[test]
+fn accepted_late_work_keeps_its_history() {
+    let mut class = team_class();
+    let closes_at_ms = class.world.now_ms + HOUR_MS;
+    class.change_settings("hw1", |settings| settings.lock_at_ms = Some(closes_at_ms));
+    class.advance(24 * HOUR_MS);
+    let request = push(&mut class, "ada", 1).extension_request.unwrap();
+    assert_eq!(request.files.len(), 1);
+    let accept = v1::DecideExtensionRequestRequest {
+        course: "cs101".into(),
+        request_id: request.request_id,
+        accept: true,
+        ..Default::default()
+    };
+    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept)).unwrap();
+    assert!(can_read(&class, "bob", &packs(&class, "bob")[0]));
+}
+
+#[test]
+fn anonymous_grading_hides_history_from_staff() {
+    let mut class = class();
+    update(&mut class, None, |request| request.settings.as_mut().unwrap().anonymous_grading = true).unwrap();
+    push(&mut class, "ada", 1);
+    let (pack, assignment) =
+        (&packs(&class, "ada")[0], lookup::assignment(&class.world.store, &class.course_id, "hw1"));
+    let number =
+        anonymous::number(&class.world.store, &assignment.unwrap().unwrap().assignment_id, &class.ada).unwrap();
+    let student = anonymous::by_number(number).username;
+    assert_eq!(history_before(&class, "ines", &student, 0).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(["ada", "ines", "tom", "root"].map(|who| can_read(&class, who, pack)), [true, false, false, false]);
+
+    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    let grade = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: student,
+        attempt: 1,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(grade)).unwrap();
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    assert!(history_before(&class, "tom", "ada", 0).is_ok() && can_read(&class, "tom", pack));
+}
+
+#[test]
+fn tests_cannot_read_git_history_under_anonymous_grading() {
+    let mut checked = CheckFixture::new(CheckerSettings { history: true, ..graded() });
+    let hide_names = |request: &mut v1::UpdateAssignmentRequest| {
+        let settings = request.settings.as_mut().unwrap();
+        (settings.anonymous_grading, settings.post_manually) = (true, true);
+    };
+    assert_eq!(update(&mut checked.class, None, hide_names).unwrap_err(), "WRONG_STATE");
+    checked.change("ines", graded()).unwrap();
+    update(&mut checked.class, None, hide_names).unwrap();
+    assert_eq!(checked.change("ines", CheckerSettings { history: true, ..graded() }).unwrap_err(), "WRONG_STATE");
+}
+
+/// Ada and Bob push identical files in different commits, so they share one check unless the tests read the git
+/// history.
+#[test]
+fn runner_gets_git_history_only_if_enabled() {
+    for history in [false, true] {
+        let mut checked = CheckFixture::new(CheckerSettings { history, ..graded() });
+        push(&mut checked.class, "ada", 1);
+        push(&mut checked.class, "bob", 2);
+        let pack = &packs(&checked.class, "ada")[0];
+        assert!(!can_read(&checked.class, "robin", pack));
+        let leases = checked.lease("robin", 9);
+        assert_eq!(leases.len(), if history { 2 } else { 1 });
+        assert_eq!((leases[0].history.is_some(), can_read(&checked.class, "robin", pack)), (history, history));
+    }
+}
+
+#[test]
+fn file_modes_require_feature_level_10() {
+    for level in [9, 10] {
+        let mut checked = CheckFixture::new(graded());
+        checked.class.world.set_feature_level(level);
+        checked.class.submit_files("bob", "hw1", &[WORK]).unwrap();
+        let program = v1::FileDeclaration { executable: true, ..declare(WORK.0, WORK.1) };
+        let pledge = checked.class.pledge_declared("ada", "hw1", vec![program]).unwrap();
+        checked.class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[WORK]);
+        let submission = checked.class.submit("ada", "hw1", "", &pledge.pledge_id).unwrap().submission.unwrap();
+        assert_eq!(submission.files[0].executable, level == 10);
+        assert_eq!(checked.lease("robin", 9).len(), if level == 10 { 2 } else { 1 }, "a mode can change the result");
+    }
+}
+
+#[test]
+fn personal_data_export_includes_git_packs() {
+    let mut class = class();
+    push(&mut class, "ada", 1);
+    let (mut request, mut files) = (v1::ListOwnRecordsRequest::default(), Vec::new());
+    loop {
+        let page = class.world.query("ada", |view| own_records::list_own_records(view, &request)).unwrap();
+        files.extend(page.records.into_iter().flat_map(|record| record.files).map(|file| file.file_id));
+        if page.next_page_token.is_empty() {
+            break;
+        }
+        request.page_token = page.next_page_token;
+    }
+    assert!(files.contains(&packs(&class, "ada")[0]));
+}
+
+#[test]
+fn erasing_user_deletes_only_their_own_git_packs() {
+    let mut class = team_class();
+    push(&mut class, "carl", 1);
+    push(&mut class, "ada", 2);
+    for user in ["carl", "ada"] {
+        let erase = v1::EraseUserRequest { user: user.into(), reason: "asked for it".into(), with_work: true };
+        class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(erase)).unwrap();
+        class.advance(1_000);
+    }
+    assert_eq!(class.world.store.len(Table::Files), 2, "the team's file and pack stay");
+    assert!(can_read(&class, "bob", &packs(&class, "bob")[0]));
+}
+
+#[test]
+fn deleting_course_removes_git_packs_and_starter_files() {
+    let mut class = team_class();
+    update(&mut class, Some("one"), |_| {}).unwrap();
+    update(&mut class, Some("two"), |_| {}).unwrap();
+    push(&mut class, "ada", 1);
+    let closes_at_ms = class.world.now_ms + HOUR_MS;
+    class.change_settings("hw1", |settings| settings.lock_at_ms = Some(closes_at_ms));
+    class.advance(24 * HOUR_MS);
+    assert!(push(&mut class, "carl", 2).extension_request.is_some());
+    for (state, with_work) in [(CourseState::Completed, false), (CourseState::Deleted, true)] {
+        let request = v1::UpdateCourseRequest {
+            course: "cs101".into(),
+            state: Some(state.into()),
+            with_work,
+            ..Default::default()
+        };
+        class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(request)).unwrap();
+    }
+    class.advance(1_000);
+    assert_eq!([Table::Files, Table::Chunks, Table::StarterVersions].map(|table| class.world.store.len(table)), [0; 3]);
+}
+
+#[test]
+fn correcting_starter_files_keeps_earlier_version() {
+    let mut class = class();
+    class.change_settings("hw1", |settings| settings.published = false);
+    update(&mut class, Some("draft with the solution"), |_| {}).unwrap();
+    update(&mut class, Some("one"), |request| request.settings.as_mut().unwrap().published = true).unwrap();
+    update(&mut class, Some("one"), |_| {}).unwrap();
+    assert_eq!((history(&class, "ada").starters.len(), is_notified(&class, "ada")), (1, false));
+
+    update(&mut class, Some("second"), |_| {}).unwrap();
+    let starters = history(&class, "ada").starters;
+    assert_eq!(starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>(), [3, 6]);
+    assert_eq!(starters[1].since_ms, class.world.now_ms);
+    assert!(is_notified(&class, "ada") && can_read(&class, "ada", &starters[0].files[0].file_id));
+
+    update(&mut class, None, |request| request.forget_starters = true).unwrap();
+    assert_eq!((history(&class, "ada").starters.len(), class.world.store.len(Table::Files)), (1, 1));
+}
+
+#[test]
+fn unpublishing_keeps_starter_files_that_students_saw() {
+    let mut class = class();
+    let publish = |class: &mut Class, starter: Option<&str>, published: bool| {
+        update(class, starter, |request| request.settings.as_mut().unwrap().published = published).unwrap();
+    };
+    let sizes = |class: &Class| history(class, "ada").starters.iter().map(|it| it.files[0].size).collect::<Vec<_>>();
+    class.change_settings("hw1", |settings| settings.published = false);
+    publish(&mut class, Some("one"), true);
+    publish(&mut class, None, false);
+    publish(&mut class, None, true);
+    assert_eq!(sizes(&class), [3]);
+
+    publish(&mut class, None, false);
+    publish(&mut class, Some("draft with the solution"), false);
+    publish(&mut class, Some("second"), true);
+    assert_eq!(sizes(&class), [3, 6]);
+    assert_eq!(class.world.store.len(Table::Files), 2);
+}
+
+/// Each git commit of the starter files includes `.lectern.toml`, which is generated from the assignment's settings. So
+/// each version of the starter files must store those settings.
+#[test]
+fn starter_file_versions_include_assignment_settings() {
+    let mut class = class();
+    class.change_settings("hw1", |settings| settings.published = false);
+    update(&mut class, Some("one"), |request| request.settings.as_mut().unwrap().published = true).unwrap();
+    update(&mut class, None, |request| request.settings.as_mut().unwrap().allowed_extensions = vec!["py".into()])
+        .unwrap();
+    assert!(!is_notified(&class, "ada"));
+    // The two versions of the starter files share one stored file. Uploading the same content again must not delete it.
+    update(&mut class, Some("one"), |_| {}).unwrap();
+    let starters = history(&class, "ada").starters;
+    assert_eq!(starters.iter().map(|it| it.allowed_extensions.len()).collect::<Vec<_>>(), [0, 1]);
+    assert!(can_read(&class, "ada", &starters[0].files[0].file_id));
+}
+
+#[test]
+fn starter_files_are_hidden_until_assignment_opens() {
+    let mut class = class();
+    let opens_at_ms = class.world.now_ms + HOUR_MS / 2;
+    class.change_settings("hw1", |settings| settings.unlock_at_ms = Some(opens_at_ms));
+    update(&mut class, Some("one"), |_| {}).unwrap();
+    update(&mut class, Some("two"), |_| {}).unwrap();
+    assert!(history(&class, "ada").starters.is_empty());
+    class.advance(HOUR_MS);
+    assert_eq!((history(&class, "ada").starters.len(), is_notified(&class, "ada")), (1, false));
+}
+
+#[test]
+fn feature_level_9_stores_no_git_history() {
+    let mut class = class();
+    class.world.set_feature_level(9);
+    update(&mut class, Some("one"), |_| {}).unwrap();
+    update(&mut class, Some("two"), |_| {}).unwrap();
+    assert_eq!([Table::Files, Table::StarterVersions].map(|table| class.world.store.len(table)), [1, 0]);
+    assert_eq!(history_before(&class, "ada", "", 0).unwrap_err(), "WRONG_STATE");
+    let pledge = v1::PledgeRequest { push: Some(v1::GitPush::default()), ..Default::default() };
+    assert_eq!(levels::required_level(&Body::Pledge(pledge)), 10);
+}

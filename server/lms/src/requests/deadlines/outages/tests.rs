@@ -1,0 +1,166 @@
+use lectern_proto::internal::v1::Advance;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+use crate::requests::grading::audit;
+
+const HOUR: u32 = 3_600;
+
+/// Returns a class and the timestamp of 12:00. The class's cluster had no leader from 12:00 to 14:00. `hw1` was due at
+/// 13:00, `hw2` at 15:00, and `hw3` is due two days later.
+fn class() -> (Class, i64) {
+    let mut class = Class::new();
+    let noon = class.world.now_ms;
+    let at = |hours: i64| Some(noon + hours * HOUR_MS);
+    class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (at(1), at(3)));
+    class.assignment("hw2", 10, |it| (it.due_at_ms, it.lock_at_ms) = (at(3), at(3)));
+    class.assignment("hw3", 10, |it| it.due_at_ms = at(48));
+    class.world.now_ms = noon + 2 * HOUR_MS;
+    class.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms: Some(noon) })).unwrap();
+    (class, noon)
+}
+
+#[allow(clippy::unnecessary_wraps, reason = "the request field is an Option")]
+fn extension(noon: i64, reach_hours: u32, extra_hours: u32) -> Option<OutageExtension> {
+    Some(OutageExtension {
+        course: "cs101".into(),
+        started_at_ms: noon,
+        reach_seconds: reach_hours * HOUR,
+        extra_seconds: extra_hours * HOUR,
+    })
+}
+
+fn plan(
+    class: &Class,
+    who: &str,
+    extension: Option<OutageExtension>,
+) -> Result<v1::PlanOutageExtensionResponse, String> {
+    class
+        .world
+        .query(who, |view| plan_outage_extension(view, &PlanOutageExtensionRequest { extension: extension.clone() }))
+}
+
+fn extend(
+    class: &mut Class,
+    who: &str,
+    extension: Option<OutageExtension>,
+    digest: &str,
+) -> Result<Vec<MovedDates>, String> {
+    let request = ExtendForOutageRequest { extension, digest: digest.into(), reason: "power cut".into() };
+    let response: v1::ExtendForOutageResponse = class.world.run(who, Body::ExtendForOutage(request))?;
+    Ok(response.moved)
+}
+
+type Result<T, E> = std::result::Result<T, E>;
+
+/// Summarizes each change as (assignment, student or section, new due date, new closing date). Dates are in minutes
+/// after noon.
+fn moved(moved: &[MovedDates], noon: i64) -> Vec<(String, String, Option<i64>, Option<i64>)> {
+    let minutes = |at_ms: Option<i64>| at_ms.map(|at_ms| (at_ms - noon) / 60_000);
+    let target = |it: &MovedDates| it.student.as_ref().map_or(it.section.clone(), |student| student.username.clone());
+    let summarize = |it: &MovedDates| {
+        (it.assignment_slug.clone(), target(it), minutes(it.new_due_at_ms), minutes(it.new_lock_at_ms))
+    };
+    moved.iter().map(summarize).collect()
+}
+
+fn assignment_change(slug: &str, due: i64, lock: i64) -> (String, String, Option<i64>, Option<i64>) {
+    (slug.into(), String::new(), Some(due), Some(lock))
+}
+
+#[test]
+fn any_user_can_list_outages_newest_first() {
+    let (mut class, noon) = class();
+    let (started_at_ms, ended_at_ms) = (noon - 9 * HOUR_MS, noon - 8 * HOUR_MS);
+    class.put(Table::Outages, key1(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms });
+    let listed = class.world.query("eve", |view| list_outages(view, &v1::ListOutagesRequest::default())).unwrap();
+    let listed: Vec<i64> = listed.outages.iter().map(|outage| (outage.started_at_ms - noon) / HOUR_MS).collect();
+    assert_eq!(listed, [0, -9]);
+}
+
+#[test]
+fn extension_matches_plan_and_is_idempotent() {
+    let (mut class, noon) = class();
+    let asked = extension(noon, 24, 2);
+    let planned = plan(&class, "ines", asked.clone()).unwrap();
+    // A date that fell during the outage first moves to one minute after the outage ends. The two extra hours are added
+    // to that time.
+    let expected = [assignment_change("hw1", 241, 300), assignment_change("hw2", 300, 300)];
+    assert_eq!(moved(&planned.moved, noon), expected);
+    let done = extend(&mut class, "ines", asked.clone(), &planned.digest).unwrap();
+    assert_eq!(done, planned.moved);
+    let due = class.world.query("ada", |view| {
+        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
+        assignments::get_assignment(view, &request)
+    });
+    assert_eq!(due.unwrap().assignment.unwrap().mine.unwrap().due_at_ms, planned.moved[0].new_due_at_ms);
+    assert_eq!(extend(&mut class, "ines", asked.clone(), "").unwrap(), []);
+    assert_eq!(plan(&class, "ines", asked).unwrap().moved, []);
+    // A longer extension counts from the original date, so the two extensions don't add up.
+    let more = extend(&mut class, "ines", extension(noon, 24, 3), "").unwrap();
+    assert_eq!(moved(&more, noon), [assignment_change("hw1", 301, 360), assignment_change("hw2", 360, 360)]);
+    let audit = class.world.query("ines", |view| {
+        audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..Default::default() })
+    });
+    let actions: Vec<String> = audit.unwrap().entries.into_iter().map(|entry| entry.action).take(3).collect();
+    assert_eq!(actions, ["outage.extend", "assignment.dates", "assignment.dates"]);
+}
+
+#[test]
+fn extension_skips_manually_edited_date() {
+    let (mut class, noon) = class();
+    extend(&mut class, "ines", extension(noon, 24, 1), "").unwrap();
+    class.set_due_date("hw2", noon + 200 * 60_000);
+    let more = extend(&mut class, "ines", extension(noon, 24, 2), "").unwrap();
+    let due: Vec<_> = moved(&more, noon).into_iter().map(|(slug, _, due, _)| (slug, due)).collect();
+    assert_eq!(due, [("hw1".to_owned(), Some(241)), ("hw2".to_owned(), None)], "only the lock date of hw2 moves");
+}
+
+#[test]
+fn dates_of_overrides_are_moved_by_extension() {
+    let (mut class, noon) = class();
+    let at = |minutes: i64| Some(OverriddenDate { at_ms: Some(noon + minutes * 60_000) });
+    // Ada has her own due date and inherits the assignment's closing date. Bob is excused.
+    class.set_override("hw2", "ada", OverrideSettings { due: at(150), ..OverrideSettings::default() });
+    class.set_override("hw2", "bob", OverrideSettings { excused: true, due: at(150), ..OverrideSettings::default() });
+    let done = extend(&mut class, "ines", extension(noon, 1, 4), "").unwrap();
+    let ada_change = ("hw2".to_owned(), "ada".to_owned(), Some(390), None);
+    assert_eq!(
+        moved(&done, noon),
+        [assignment_change("hw1", 361, 420), assignment_change("hw2", 420, 420), ada_change]
+    );
+    assert_eq!(extend(&mut class, "ines", extension(noon, 1, 4), "").unwrap(), []);
+}
+
+/// If an override's due date moves past its inherited closing date, the override gets its own closing date.
+#[test]
+fn closing_date_follows_extended_due_date() {
+    let (mut class, noon) = class();
+    let due = Some(OverriddenDate { at_ms: Some(noon + HOUR_MS) });
+    class.set_override("hw3", "ada", OverrideSettings { due, ..OverrideSettings::default() });
+    class.change_settings("hw3", |settings| settings.lock_at_ms = Some(noon + 49 * HOUR_MS));
+    let done = extend(&mut class, "ines", extension(noon, 0, 100), "").unwrap();
+    let ada_change = moved(&done, noon).into_iter().find(|(slug, ..)| slug == "hw3").unwrap();
+    assert_eq!(ada_change, ("hw3".to_owned(), "ada".to_owned(), Some(6_121), Some(6_121)));
+}
+
+/// An extension requires an instructor, a recorded outage, an up-to-date plan and an open course.
+#[test]
+fn rejects_invalid_outage_extensions() {
+    let (mut class, noon) = class();
+    let asked = extension(noon, 24, 2);
+    for who in ["ada", "tom"] {
+        assert_eq!(plan(&class, who, asked.clone()).unwrap_err(), "WRONG_ROLE");
+        assert_eq!(extend(&mut class, who, asked.clone(), "").unwrap_err(), "WRONG_ROLE");
+    }
+    assert_eq!(plan(&class, "eve", asked.clone()).unwrap_err(), "NOT_FOUND");
+    assert_eq!(extend(&mut class, "ines", extension(noon + 1, 24, 2), "").unwrap_err(), "NOT_FOUND");
+    assert_eq!(extend(&mut class, "ines", extension(noon, 24, 0), "").unwrap_err(), "INVALID_ARGUMENT");
+    let digest = plan(&class, "ines", asked.clone()).unwrap().digest;
+    class.assignment("hw4", 10, |it| it.due_at_ms = Some(noon + HOUR_MS));
+    assert_eq!(extend(&mut class, "ines", asked.clone(), &digest).unwrap_err(), "STALE_REVISION");
+    class.set_course_state(v1::CourseState::Completed);
+    assert_eq!(extend(&mut class, "ines", asked, "").unwrap_err(), "WRONG_STATE");
+}

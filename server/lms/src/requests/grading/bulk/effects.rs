@@ -1,0 +1,36 @@
+//! Finds the effects of a bulk change for its preview, by making the change on a copy of the state.
+//!
+//! A plan alone doesn't show them all. A waived deduction frees late days for other work, and an undo can bring back an
+//! automatic score.
+
+use lectern_proto::v1::GradeChange;
+
+use crate::access::context::View;
+use crate::records::anonymous;
+use crate::requests::grading::bulk::{Plan, apply_plan};
+use crate::rules::preview;
+use crate::store::keys::key2;
+use crate::store::refusal::Result;
+
+/// Corrects and completes `rows`, which start with one row for each of the plan's changes.
+pub(super) fn play(view: &View<'_>, plan: Plan, rows: &mut Vec<GradeChange>) -> Result<()> {
+    let access = plan.access.clone();
+    // The name beside another assignment's score would tell whose anonymous work has changed.
+    let hides_names = plan.assignments.iter().any(anonymous::is_active);
+    let planned: Vec<Vec<u8>> =
+        plan.changes.iter().map(|it| key2(&plan.assignments[it.assignment].assignment_id, &it.user_id)).collect();
+    preview::run(view, |tx| {
+        apply_plan(tx, plan, "")?;
+        preview::recalculate(tx)?;
+        for (row, key) in rows.iter_mut().zip(&planned) {
+            row.after = preview::score(&*tx.store, key)?;
+        }
+        if !hides_names {
+            for change in preview::other_changes(view, tx, &access, planned)? {
+                rows.retain(|row| row.student != change.student || row.assignment_slug != change.assignment_slug);
+                rows.push(change);
+            }
+        }
+        Ok(())
+    })
+}

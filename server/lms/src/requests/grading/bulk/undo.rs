@@ -1,0 +1,151 @@
+//! Undoes a bulk grade change.
+//!
+//! Grades that someone has edited since the change are skipped. Automatic updates to the late deduction don't count as
+//! edits. Other undos don't count as edits either, so several changes can be undone in sequence.
+
+use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, FrozenRecord, GradeRecord};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::{anonymous, grade, lateness};
+use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, SkippedGrade, excuses};
+use crate::rules::level9::quiz_grade;
+use crate::rules::settle::Cause;
+use crate::rules::{saved_grades, settle};
+use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::phrases::{Value, because, rows, trail};
+use crate::store::refusal::{Result, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::{Order, StoreExt, decode, levels, lookup};
+
+pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
+    let course_id = access.course.course_id.clone();
+    let record = view.store.record(tables::BulkChanges, &key2(&course_id, change_id))?;
+    let Some(record) = record else {
+        return refuse(because::no_grade_change_to_undo(&change_id, &access.course.slug));
+    };
+    if record.actor_user_id != view.actor.user_id() {
+        access.require_instructor()?;
+    }
+    if record.undone_at_ms.is_some() {
+        return refuse(because::undone_already());
+    }
+    let description = trail::undone(&record.what_words.clone().unwrap_or_else(|| record.what.to_words()));
+    let mut plan = Plan::new(access, Vec::new(), "grade.undo", description);
+    for (key, bytes) in view.store.prefix(tables::BulkGrades, &key1(change_id), None, Order::Ascending, MAX_CHANGES)? {
+        let ids = String::from_utf8_lossy(&key[ID_BYTES..]).into_owned();
+        let (assignment_id, user_id) = ids.split_at(ID_BYTES);
+        // The assignment should always exist, since assignments with grades can't be deleted.
+        let Some(assignment) = lookup::assignment(view.store, &course_id, assignment_id)? else { continue };
+        let saved: BulkGradeRecord = decode(Table::BulkGrades, &bytes)?;
+        if let Some(was_excused) = saved.was_excused {
+            excuses::plan_one(view, &mut plan, &assignment, user_id, was_excused)?;
+        }
+        if !saved.only_excuse {
+            plan_restore(view, &mut plan, assignment, user_id, saved)?;
+        }
+    }
+    plan.changes.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
+    plan.undoes = Some(record);
+    Ok(plan)
+}
+
+fn plan_restore(
+    view: &View<'_>,
+    plan: &mut Plan,
+    assignment: AssignmentRecord,
+    user_id: &str,
+    saved: BulkGradeRecord,
+) -> Result<()> {
+    if !plan.access.sees_user(view.store, user_id)? {
+        return refuse(because::undo_outside_your_sections());
+    }
+    let current = grade::grade(view.store, &assignment.assignment_id, user_id)?;
+    let student = anonymous::person(view, &assignment, user_id)?;
+    let assignment_index = plan.assignments.iter().position(|it| it.assignment_id == assignment.assignment_id);
+    let assignment_index = assignment_index.unwrap_or_else(|| {
+        plan.assignments.push(assignment);
+        plan.assignments.len() - 1
+    });
+    let loses_feedback = saved.before.is_none()
+        && current.as_ref().is_some_and(|now| !now.feedback.is_empty() || !now.feedback_file_ids.is_empty())
+        && levels::has_score_causes(view.store)?;
+    if loses_feedback || !saved_grades::is_untouched(&saved, current.as_ref()) {
+        let score = current.as_ref().map(grade::score);
+        let reason = match current.as_ref().map(grade::changed_by) {
+            None | Some("") => rows::changed_since(),
+            Some(grader) => rows::changed_since_by(&lookup::person(view.store, grader)?.username),
+        };
+        plan.skipped.push(SkippedGrade { student, assignment: assignment_index, score, reason });
+        return Ok(());
+    }
+    let (course, assignment) = (&plan.access.course, &plan.assignments[assignment_index]);
+    let restored = match saved.before {
+        Some(before) if before.points_possible.is_none() => {
+            Some(refresh_old_grade(view, assignment, before, current.as_ref())?)
+        }
+        // If a change of the grading rules has frozen the grade since, keep it frozen. Undoing a bulk change doesn't
+        // mean that the staff want the new rules applied.
+        Some(before) if before.frozen.is_none() => match current.as_ref().and_then(|now| now.frozen) {
+            Some(mark) => Some(GradeRecord { frozen: Some(FrozenRecord { rubric_score: None, ..mark }), ..before }),
+            None => refresh(view, course, assignment, before, current.as_ref())?,
+        },
+        other => other,
+    };
+    let after = restored.map_or(NewGrade::Removed, |before| NewGrade::Restored {
+        grade: Box::new(saved_grades::with_current_details(before, current.as_ref())),
+        late_days: saved.late_days,
+    });
+    plan.changes.push(Change {
+        line: 0,
+        user_id: user_id.into(),
+        student,
+        assignment: assignment_index,
+        before: current,
+        after,
+    });
+    Ok(())
+}
+
+/// Applies the current rules to a saved grade. If they would lower it, and their change didn't reach the posted grade
+/// that took its place, nobody has agreed to that: the grade comes back frozen.
+fn refresh(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    saved: GradeRecord,
+    current: Option<&GradeRecord>,
+) -> Result<Option<GradeRecord>> {
+    if !levels::has_score_causes(view.store)? {
+        return settle::derived(view, course, assignment, saved, Cause::Grader);
+    }
+    let derived = settle::derived(view, course, assignment, saved.clone(), Cause::Undo)?;
+    let falls = derived.as_ref().is_some_and(|it| {
+        (it.attempt, it.points_possible) == (saved.attempt, saved.points_possible)
+            && grade::score(it) < grade::score(&saved)
+    });
+    if falls && saved.posted && current.is_some_and(|now| now.posted && now.given_revision.is_none()) {
+        return Ok(Some(GradeRecord { frozen: Some(FrozenRecord::default()), ..saved }));
+    }
+    Ok(derived)
+}
+
+/// Updates a grade that was saved below feature level 10, to reflect later changes to its quiz or due date.
+fn refresh_old_grade(
+    view: &View<'_>,
+    assignment: &AssignmentRecord,
+    mut before: GradeRecord,
+    current: Option<&GradeRecord>,
+) -> Result<GradeRecord> {
+    if before.automatic && before.attempt > 0 {
+        before = quiz_grade::refreshed_grade(view.store, assignment, before)?;
+    }
+    before.points_deducted = lateness::recalculated_deduction(view.store, assignment, &before)?;
+    // Late days may have reduced the late deduction since the bulk change. Keep the smaller of the old and the current
+    // deduction. The smaller deduction must also survive if an earlier bulk change is undone next.
+    if let Some(now) = current.filter(|now| now.given_revision.is_some()) {
+        before.points_deducted = before.points_deducted.min(now.points_deducted);
+        before.given_revision = before.given_revision.or(Some(before.revision));
+    }
+    Ok(before)
+}

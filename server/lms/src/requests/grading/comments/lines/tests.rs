@@ -1,0 +1,125 @@
+use lectern_proto::internal::v1::command::Body;
+
+use super::*;
+use crate::fixture::Class;
+use crate::requests::coursework::attempts;
+use crate::store::levels;
+
+type Outcome<T> = std::result::Result<T, String>;
+
+/// Creates a class in which Ada has submitted a two-line text that isn't graded yet.
+fn class() -> Class {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    let request = v1::SubmitRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        text: "one\ntwo\n".into(),
+        ..v1::SubmitRequest::default()
+    };
+    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(request)).unwrap();
+    assert!(!hw1.is_empty());
+    class
+}
+
+fn on_line(line: u32, text: &str, comment_id: &str) -> v1::CommentOnLineRequest {
+    v1::CommentOnLineRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        attempt: 1,
+        line,
+        text: text.into(),
+        comment_id: comment_id.into(),
+        ..v1::CommentOnLineRequest::default()
+    }
+}
+
+fn comment(class: &mut Class, who: &str, request: v1::CommentOnLineRequest) -> Outcome<Vec<v1::LineComment>> {
+    class.world.run::<v1::CommentOnLineResponse>(who, Body::CommentOnLine(request)).map(|answer| answer.comments)
+}
+
+/// Returns the line number and text of each comment that `who` can see.
+fn visible_comments(class: &Class, who: &str) -> Vec<(u32, String)> {
+    let request = v1::GetSubmissionRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        ..v1::GetSubmissionRequest::default()
+    };
+    let answer = class.world.query(who, |view| attempts::get_submission(view, &request)).unwrap();
+    answer.submission.unwrap().line_comments.into_iter().map(|it| (it.line, it.text)).collect()
+}
+
+#[test]
+fn student_sees_comments_once_grade_is_posted() {
+    let mut class = class();
+    comment(&mut class, "tom", on_line(2, "Why two?", "")).unwrap();
+    comment(&mut class, "ines", on_line(1, "Good.", "")).unwrap();
+    let both = vec![(1, "Good.".to_owned()), (2, "Why two?".to_owned())];
+    assert_eq!((visible_comments(&class, "tom"), visible_comments(&class, "ada")), (both.clone(), Vec::new()));
+    let grade = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        attempt: 1,
+        ..v1::SetGradeRequest::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    assert_eq!(visible_comments(&class, "ada"), Vec::new());
+    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    assert_eq!(visible_comments(&class, "ada"), both);
+}
+
+#[test]
+fn only_author_or_instructor_edits_comment() {
+    let mut class = class();
+    let first = comment(&mut class, "ines", on_line(1, "Good.", "")).unwrap().remove(0);
+    assert_eq!(comment(&mut class, "tom", on_line(1, "Bad.", &first.comment_id)).unwrap_err(), "WRONG_ROLE");
+    let changed = comment(&mut class, "ines", on_line(9, "Very good.", &first.comment_id)).unwrap().remove(0);
+    assert_eq!((changed.line, &*changed.text), (1, "Very good."), "the edited comment keeps its line");
+    assert_eq!(comment(&mut class, "ines", on_line(1, "", &first.comment_id)).unwrap(), []);
+    assert_eq!(comment(&mut class, "ines", on_line(1, "x", &first.comment_id)).unwrap_err(), "NOT_FOUND");
+}
+
+#[test]
+fn rejects_missing_line_or_file() {
+    let mut class = class();
+    for (request, reason) in [
+        (on_line(0, "x", ""), "INVALID_ARGUMENT"),
+        (on_line(3, "x", ""), "INVALID_ARGUMENT"),
+        (on_line(1, " ", ""), "INVALID_ARGUMENT"),
+        (v1::CommentOnLineRequest { attempt: 2, ..on_line(1, "x", "") }, "NOT_FOUND"),
+        (v1::CommentOnLineRequest { file_id: "another".into(), ..on_line(1, "x", "") }, "NOT_FOUND"),
+    ] {
+        assert_eq!(comment(&mut class, "tom", request).unwrap_err(), reason);
+    }
+    assert_eq!(comment(&mut class, "ada", on_line(1, "x", "")).unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn notebook_comment_has_cell_and_line() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |it| it.submission_types = vec![v1::SubmissionType::Files.into()]);
+    let work = class.submit_files("ada", "hw1", &[("walk.ipynb", b"{}")]).unwrap().submission.unwrap();
+    let file_id = work.files[0].file_id.clone();
+    let in_cell =
+        |cell, line, text: &str| v1::CommentOnLineRequest { cell, file_id: file_id.clone(), ..on_line(line, text, "") };
+    comment(&mut class, "tom", in_cell(3, 1, "later")).unwrap();
+    comment(&mut class, "tom", in_cell(2, 4, "Why?")).unwrap();
+    let comments = comment(&mut class, "tom", in_cell(0, 79, "of the file")).unwrap();
+    let locations: Vec<_> = comments.iter().map(|it| (it.cell, it.line)).collect();
+    assert_eq!(locations, [(0, 79), (2, 4), (3, 1)]);
+    let changed = v1::CommentOnLineRequest { comment_id: comments[1].comment_id.clone(), ..in_cell(0, 1, "Why four?") };
+    let comments = comment(&mut class, "tom", changed).unwrap();
+    assert_eq!(
+        (comments[1].cell, comments[1].line, &*comments[1].text),
+        (2, 4, "Why four?"),
+        "the comment keeps its cell and line"
+    );
+    let nowhere = v1::CommentOnLineRequest { cell: 1, ..on_line(1, "no cell", "") };
+    assert!(comment(&mut class, "tom", nowhere).is_err());
+    let needed = |cell| levels::required_level(&Body::CommentOnLine(in_cell(cell, 1, "a")));
+    assert_eq!((needed(0), needed(1)), (levels::FLOOR, levels::CELLS_AND_EXTRA_TIME));
+}

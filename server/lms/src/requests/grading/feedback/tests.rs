@@ -1,0 +1,177 @@
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::{
+    POINT,
+    v1::{GetSubmissionRequest, GiveFeedbackRequest, GiveFeedbackResponse, StudentFeedback},
+};
+
+use crate::fixture::{Class, HOUR_MS};
+use crate::fixture_files::declare;
+use crate::requests::coursework::{attempts, files};
+
+use super::*;
+
+fn row(user: &str, score: i64) -> StudentFeedback {
+    StudentFeedback { user: user.into(), score: Some(score * POINT), ..StudentFeedback::default() }
+}
+
+fn feedback_request(students: Vec<StudentFeedback>) -> GiveFeedbackRequest {
+    GiveFeedbackRequest { course: "cs101".into(), assignment: "hw1".into(), students, reason: String::new() }
+}
+
+fn preview(
+    class: &Class,
+    who: &str,
+    request: &GiveFeedbackRequest,
+) -> std::result::Result<GiveFeedbackResponse, String> {
+    let request = v1::PreviewFeedbackRequest { feedback: Some(request.clone()) };
+    class.world.query(who, |view| preview_feedback(view, &request))
+}
+
+fn save(
+    class: &mut Class,
+    who: &str,
+    request: GiveFeedbackRequest,
+) -> std::result::Result<GiveFeedbackResponse, String> {
+    class.world.run(who, Body::GiveFeedback(request))
+}
+
+fn without_ids(mut response: GiveFeedbackResponse) -> GiveFeedbackResponse {
+    let grades = response.changes.iter_mut().filter_map(|change| change.after.as_mut());
+    grades.flat_map(|grade| &mut grade.feedback_files).for_each(|file| file.file_id.clear());
+    response
+}
+
+fn class() -> Class {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    let ada = class.ada.clone();
+    class.submission(&hw1, &ada, 1, false);
+    class
+}
+
+#[test]
+fn preview_matches_saved_result() {
+    let mut class = class();
+    let files: [(&str, &[u8]); 1] = [("remarks.html", b"<p>Well argued.</p>")];
+    let mut ada = StudentFeedback { attempt: 1, feedback: Some("See the file.".into()), ..row("ada", 9) };
+    (ada.replace_files, ada.files) = (true, vec![declare(files[0].0, files[0].1)]);
+    let mut request = feedback_request(vec![ada, row("bob", 0)]);
+    let previewed = preview(&class, "tom", &request).unwrap();
+    assert!(class.world.store.prefix(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap().is_empty());
+
+    request.students[0].upload_id = class.upload("tom", &files);
+    let saved = save(&mut class, "tom", request.clone()).unwrap();
+    assert_eq!(without_ids(saved), previewed);
+    assert!(previewed.changes.iter().all(|change| change.changed && change.before.is_none()));
+
+    let again = save(&mut class, "tom", request).unwrap();
+    assert!(again.changes.iter().all(|change| !change.changed), "repeating the request changes nothing: {again:?}");
+}
+
+/// Below feature level 10, an upload session doesn't store whether its files are executable.
+#[test]
+fn file_mode_need_not_match_upload() {
+    let mut class = class();
+    let files: [(&str, &[u8]); 1] = [("check.sh", b"echo fine")];
+    let mut ada = StudentFeedback { attempt: 1, replace_files: true, ..row("ada", 9) };
+    ada.files = vec![FileDeclaration { executable: true, ..declare(files[0].0, files[0].1) }];
+    ada.upload_id = class.upload("tom", &files);
+    assert!(save(&mut class, "tom", feedback_request(vec![ada])).unwrap().changes[0].changed);
+}
+
+#[test]
+fn request_with_bad_row_is_rejected_entirely() {
+    let mut class = class();
+    let request = feedback_request(vec![row("bob", 5), row("ada", 5), row("nobody", 5), row("bob", 6), row("tom", 1)]);
+    assert_eq!(preview(&class, "tom", &request).unwrap_err(), "BAD_ROWS");
+    assert_eq!(save(&mut class, "tom", request).unwrap_err(), "BAD_ROWS");
+    let bob: Option<GradeRecord> = {
+        let grades = class.world.store.records(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap();
+        grades.into_iter().map(|(_, grade)| grade).next()
+    };
+    assert_eq!(bob, None);
+    let without_score =
+        StudentFeedback { user: "bob".into(), feedback: Some("Fine.".into()), ..StudentFeedback::default() };
+    assert_eq!(
+        save(&mut class, "tom", feedback_request(vec![without_score])).unwrap_err(),
+        "BAD_ROWS",
+        "a first grade needs a score"
+    );
+    assert_eq!(save(&mut class, "ada", feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(preview(&class, "ada", &feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn rejects_stale_grade_revision() {
+    let mut class = class();
+    save(&mut class, "tom", feedback_request(vec![row("bob", 5)])).unwrap();
+    assert_eq!(save(&mut class, "ines", feedback_request(vec![row("bob", 6)])).unwrap_err(), "BAD_ROWS");
+    let up_to_date = StudentFeedback { base_revision: 1, ..row("bob", 6) };
+    assert_eq!(
+        save(&mut class, "ines", feedback_request(vec![up_to_date])).unwrap().changes[0]
+            .after
+            .as_ref()
+            .unwrap()
+            .revision,
+        2
+    );
+}
+
+#[test]
+fn late_waiver_applies_to_one_attempt() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    let late = Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 });
+    class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
+    class.world.now_ms += 2 * HOUR_MS;
+    class.submit("ada", "hw1", "first", "").unwrap();
+    // Importing a score from a CSV file waives the late deduction.
+    class.change_grades("hw1", v1::change_grades_request::What::Csv(b"student,score\nada,7\n".to_vec()));
+    class.submit("ada", "hw1", "second", "").unwrap();
+    let second = StudentFeedback { attempt: 2, base_revision: 1, ..row("ada", 9) };
+    let saved = save(&mut class, "tom", feedback_request(vec![second])).unwrap();
+    let grade = saved.changes[0].after.clone().unwrap();
+    assert_eq!((grade.points_deducted, grade.late_waived), (POINT, false));
+}
+
+/// Feedback files stay attached when the score changes. They remain until new files replace them.
+#[test]
+fn student_can_open_files_after_posting() {
+    let mut class = class();
+    let files: [(&str, &[u8]); 1] = [("remarks.txt", b"for ada alone")];
+    let upload_id = class.upload("tom", &files);
+    let declared = vec![declare(files[0].0, files[0].1)];
+    let given = StudentFeedback { attempt: 1, replace_files: true, files: declared, upload_id, ..row("ada", 9) };
+    let saved = save(&mut class, "tom", feedback_request(vec![given])).unwrap();
+    let file_id = saved.changes[0].after.as_ref().unwrap().feedback_files[0].file_id.clone();
+    let open = |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &file_id)).is_ok();
+    let may_open = |class: &Class| ["ada", "bob", "eve", "tom"].map(|who| open(class, who));
+    assert_eq!(may_open(&class), [false, false, false, true]);
+    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    assert_eq!(may_open(&class), [true, false, false, true]);
+
+    let change = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        score: 8 * POINT,
+        attempt: 1,
+        base_revision: 1,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(change)).unwrap();
+    let request = GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    let seen = class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap();
+    let grade = seen.submission.unwrap().grade.unwrap();
+    assert_eq!(
+        (grade.score, &*grade.feedback_files[0].name),
+        (8 * POINT, "remarks.txt"),
+        "changing the score keeps the files"
+    );
+
+    let without_files = StudentFeedback { attempt: 1, base_revision: 2, replace_files: true, ..row("ada", 8) };
+    let saved = save(&mut class, "tom", feedback_request(vec![without_files])).unwrap();
+    assert!(saved.changes[0].changed && saved.changes[0].after.as_ref().unwrap().feedback_files.is_empty());
+    assert_eq!(may_open(&class), [false; 4]);
+}

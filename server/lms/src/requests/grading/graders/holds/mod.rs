@@ -1,0 +1,80 @@
+//! Grading holds. A hold records which student's work a grader is currently grading.
+//!
+//! A hold is advisory and blocks nobody. Other graders can see the hold, so that they avoid grading the same work. A
+//! hold ends when it expires (measured in cluster time), or when the grader releases or replaces it.
+
+use lectern_proto::internal::v1::{AssignmentRecord, GradingHoldRecord};
+use lectern_proto::v1::{self, EventKind};
+
+use crate::access::actor::{CourseAccess, Role};
+use crate::access::context::{Audience, Tx, View};
+use crate::records::{anonymous, assignment};
+use crate::store::keys::{ID_BYTES, key1, key2};
+use crate::store::refusal::Result;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, StoreExt, decode, limits, lookup, validate};
+
+/// The lifetime of a hold that is not renewed.
+const HOLD_MS: i64 = 10 * 60 * 1000;
+/// The maximum number of holds to read per assignment. Each grader has at most one.
+const MAX_HOLDS: usize = limits::MAX_PAGE_ROWS;
+
+/// Records that the caller is grading a student's work, replacing the caller's previous hold on the assignment. An
+/// empty `user` releases the hold. Returns the other graders' holds.
+pub(crate) fn hold_grading(tx: &mut Tx<'_, '_>, request: &v1::HoldGradingRequest) -> Result<v1::HoldGradingResponse> {
+    let access = tx.course(&request.course, Role::Staff)?;
+    let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
+    let key = key2(&assignment.assignment_id, tx.actor.user_id());
+    let had_hold = tx.store.contains(tables::GradingHolds, &key)?;
+    if request.user.is_empty() {
+        tx.delete(tables::GradingHolds, key);
+    } else {
+        let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
+        let hold = GradingHoldRecord {
+            user_id: student.user_id,
+            criterion: validate::optional_line("criterion", &request.criterion)?,
+            expires_at_ms: tx.now_ms() + HOLD_MS,
+        };
+        tx.put(tables::GradingHolds, key, &hold);
+    }
+    if had_hold || !request.user.is_empty() {
+        tx.event(EventKind::GradingHold, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
+    }
+    let me = tx.actor.user_id();
+    let mut holds = active_holds(&tx.view(), &access, &assignment)?;
+    holds.retain(|hold| hold.grader.as_ref().is_some_and(|grader| grader.user_id != me));
+    Ok(v1::HoldGradingResponse { holds })
+}
+
+/// Returns the active grading holds on an assignment. Only staff can list them.
+pub fn list_grading_holds(
+    view: &View<'_>,
+    request: &v1::ListGradingHoldsRequest,
+) -> Result<v1::ListGradingHoldsResponse> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    access.require_staff()?;
+    let assignment = assignment::open(view.store, &access, &request.assignment)?;
+    Ok(v1::ListGradingHoldsResponse { holds: active_holds(view, &access, &assignment)?, now_ms: view.now_ms })
+}
+
+fn active_holds(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Vec<v1::GradingHold>> {
+    let prefix = key1(&assignment.assignment_id);
+    let mut holds = Vec::new();
+    for (key, bytes) in view.store.prefix(tables::GradingHolds, &prefix, None, Order::Ascending, MAX_HOLDS)? {
+        let hold: GradingHoldRecord = decode(Table::GradingHolds, &bytes)?;
+        if hold.expires_at_ms <= view.now_ms || !access.sees_user(view.store, &hold.user_id)? {
+            continue;
+        }
+        let grader = std::str::from_utf8(key.get(ID_BYTES..).unwrap_or_default()).unwrap_or_default();
+        holds.push(v1::GradingHold {
+            grader: Some(lookup::person(view.store, grader)?),
+            student: Some(anonymous::person(view, assignment, &hold.user_id)?),
+            criterion: hold.criterion,
+            expires_at_ms: hold.expires_at_ms,
+        });
+    }
+    Ok(holds)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,88 @@
+//! Reports each grader's progress on an assignment.
+
+use std::collections::BTreeMap;
+
+use lectern_grading::Statistics;
+use lectern_proto::internal::v1::AssignmentRecord;
+use lectern_proto::v1;
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::access::enrollment;
+use crate::records::{assignment, audience, grade};
+use crate::requests::grading::graders::shares;
+use crate::store::keys::{key1, key2};
+use crate::store::refusal::Result;
+use crate::store::{StoreExt, limits, lookup, paging, tables};
+
+/// Returns each grader's progress on an assignment. Only staff can read it.
+pub fn get_grading_progress(
+    view: &View<'_>,
+    request: &v1::GetGradingProgressRequest,
+) -> Result<v1::GetGradingProgressResponse> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    access.require_staff()?;
+    let assignment = assignment::open(view.store, &access, &request.assignment)?;
+    compute(view, &access, &assignment)
+}
+
+/// The finished and remaining work of one grader.
+#[derive(Default)]
+struct Tally {
+    students: u32,
+    graded: u32,
+    waiting: u32,
+    scores: Vec<i64>,
+}
+
+pub(crate) fn compute(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignment: &AssignmentRecord,
+) -> Result<v1::GetGradingProgressResponse> {
+    let shares = shares::load(view.store, assignment)?;
+    let former_graders = shares::former_graders(view.store, &access.course.course_id, &shares)?;
+    let mut tallies: BTreeMap<String, Tally> = BTreeMap::new();
+    let prefix = key1(&assignment.assignment_id);
+    let mut has_grade = std::collections::BTreeSet::new();
+    paging::each(view.store, tables::Grades, &prefix, limits::STUDENTS_COUNTED, |grade| {
+        if !access.sees_user(view.store, &grade.user_id)? {
+            return Ok(());
+        }
+        if !grade::is_machine_graded(&grade) {
+            tallies.entry(grade.grader_user_id.clone()).or_default().scores.push(grade::score(&grade));
+        }
+        has_grade.insert(grade.user_id);
+        Ok(())
+    })?;
+    let mut unassigned = 0;
+    let members = enrollment::of_course(view.store, &access.course.course_id)?;
+    for enrollment in audience::only_included(view.store, assignment, members)? {
+        if !enrollment::is_graded_student(&enrollment) || !access.sees(&enrollment) {
+            continue;
+        }
+        let Some(grader) = shares.get(&enrollment.user_id).filter(|grader| !former_graders.contains(*grader)) else {
+            unassigned += 1;
+            continue;
+        };
+        let needs_grading =
+            view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, &enrollment.user_id))?;
+        let tally = tallies.entry(grader.clone()).or_default();
+        tally.students += 1;
+        tally.waiting += u32::from(needs_grading);
+        tally.graded += u32::from(!needs_grading && has_grade.contains(&enrollment.user_id));
+    }
+    let progress = |(user_id, mut tally): (String, Tally)| {
+        let statistics = Statistics::of(&mut tally.scores);
+        Ok(v1::GraderProgress {
+            grader: Some(lookup::person(view.store, &user_id)?),
+            students: tally.students,
+            graded: tally.graded,
+            waiting: tally.waiting,
+            given: u32::try_from(tally.scores.len()).expect("the count is at most STUDENTS_COUNTED"),
+            mean: statistics.map(|statistics| statistics.mean),
+        })
+    };
+    let graders = tallies.into_iter().map(progress).collect::<Result<_>>()?;
+    Ok(v1::GetGradingProgressResponse { graders, unassigned })
+}

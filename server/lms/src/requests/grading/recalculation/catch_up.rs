@@ -1,0 +1,102 @@
+//! Finishes a course's running recalculations before a command that builds on their result.
+//!
+//! Otherwise the result would depend on how far the batches had got. Posting would freeze the grades that they had not
+//! reached, a curve would use a mean of old and new scores, and one change of rules would get the consent of another.
+//! Points that were typed for an edited rubric would be scaled as if they were for the old one.
+
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::schedule_record::What;
+
+use crate::access::actor::Role;
+use crate::access::context::{Tx, View};
+use crate::records::recalculation;
+use crate::requests::quizzes::regrade;
+use crate::rules::checks::{outcome, walk};
+use crate::rules::rubrics::rescoring;
+use crate::rules::settle::{self, batches};
+use crate::rules::{deadline_sweep, preview};
+use crate::store::refusal::{Failure, Result};
+use crate::store::{Order, levels, tables};
+
+/// The most work that one command takes over, in the units of scheduled jobs. It is about 1,000 grades, because
+/// submissions wait meanwhile. What remains goes on in batches, and freezes a grade when in doubt.
+const MAX_WORK: usize = 40_000;
+/// The least work that one job counts as.
+const MIN_JOB_WORK: usize = 200;
+
+/// Runs the pending jobs that `body` builds on.
+pub(crate) fn before_command(tx: &mut Tx<'_, '_>, body: &Body) -> Result<()> {
+    let course = match body {
+        Body::ChangeGrades(request) => &request.course,
+        Body::DecideRegrade(request) => &request.course,
+        Body::GiveFeedback(request) => &request.course,
+        Body::GiveUnits(request) => &request.course,
+        Body::ImportRoster(request) => &request.course,
+        Body::ImportTeams(request) => &request.course,
+        Body::PostGrades(request) => &request.course,
+        Body::PostponeDates(request) => &request.course,
+        Body::RecalculateGrades(request) => &request.course,
+        Body::RegradeItem(request) => &request.course,
+        Body::SetChecker(request) => &request.course,
+        Body::SetGrade(request) => &request.course,
+        Body::SetMarks(request) => &request.course,
+        Body::SetOverride(request) => &request.course,
+        Body::SetQuiz(request) => &request.course,
+        Body::SetRubric(request) => &request.course,
+        Body::SetTeam(request) => &request.course,
+        Body::UpdateAssignment(request) => &request.course,
+        Body::UpdateAssignmentGroup(request) => &request.course,
+        Body::UpdateCourse(request) => &request.course,
+        Body::UpdateEnrollment(request) => &request.course,
+        Body::UpdateGradingPolicy(request) => &request.course,
+        _ => return Ok(()),
+    };
+    let is_score =
+        matches!(body, Body::DecideRegrade(_) | Body::GiveFeedback(_) | Body::SetGrade(_) | Body::SetMarks(_));
+    run_jobs(tx, course, is_score)
+}
+
+/// Runs a preview on the state that its command would start from.
+pub(crate) fn before_preview<T>(
+    view: &View<'_>,
+    course: &str,
+    query: impl FnOnce(&View<'_>) -> Result<T>,
+) -> Result<T> {
+    preview::run(view, |tx| {
+        run_jobs(tx, course, false)?;
+        query(&View { store: &*tx.store, ..*view })
+    })
+}
+
+/// For a teaching assistant who is limited to some sections, the jobs run only before a score.
+fn run_jobs(tx: &mut Tx<'_, '_>, course: &str, is_score: bool) -> Result<()> {
+    if tx.context.feature_level < levels::SCORE_CAUSES {
+        return Ok(());
+    }
+    let course_id = match tx.course(course, Role::Staff) {
+        Ok(access) if is_score || !access.is_limited() => access.course.course_id,
+        // The command's handler decides whether to refuse.
+        Ok(_) | Err(Failure::Refused(_)) => return Ok(()),
+        Err(failure) => return Err(failure),
+    };
+    let mut work = 0;
+    while work < MAX_WORK
+        && let Some((key, job)) = recalculation::next_job(&*tx.store, &course_id, tx.now_ms(), Order::Ascending)?
+    {
+        tx.delete(tables::Schedule, key);
+        work += MIN_JOB_WORK.max(match job.what {
+            Some(What::Recalculation(job)) => batches::run(tx, job)?,
+            Some(What::Recheck(job)) => deadline_sweep::run(tx, tx.now_ms(), &job)? * batches::WEIGHT,
+            Some(What::Regrade(job)) => regrade::run(tx, &job)? * batches::WEIGHT,
+            Some(What::Rescore(job)) => rescoring::run(tx, &job)? * batches::WEIGHT,
+            Some(What::CheckWalk(job)) => walk::run_batch(tx, &job)?,
+            Some(What::CheckOutcome(job)) => outcome::run_batch(tx, &job)?,
+            _ => 0,
+        });
+        batches::start(tx, false)?;
+    }
+    if work > 0 {
+        settle::backdate_freezes(tx)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,264 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::OverallChange;
+
+use super::*;
+use crate::requests::grading::rubrics::fixture::{RubricFixture, mark};
+
+fn overall(base_revision: u64, adjustment: i64, feedback: &str) -> v1::SetMarksRequest {
+    let adjustment = adjustment * POINT;
+    let overall = OverallChange { base_revision, adjustment, feedback: feedback.into(), waive_late: false };
+    v1::SetMarksRequest { overall: Some(overall), ..RubricFixture::request("ada", &[]) }
+}
+
+#[test]
+fn complete_marks_become_a_grade() {
+    let mut fixture = RubricFixture::new();
+    let ada = fixture.class.ada.clone();
+    let first = fixture.mark("tom", "ada", &[mark("right", 0, &["l3"])]).unwrap();
+    assert_eq!((first.grade, first.marking.unwrap().complete), (None, false));
+    assert!(fixture.needs_grading(&ada) && fixture.grade(&ada).is_none());
+    fixture.mark("ines", "ada", &[mark("style", 0, &["l1"])]).unwrap();
+    let last = fixture.mark("tom", "ada", &[mark("tests", 0, &[])]).unwrap();
+    let grade = last.grade.unwrap();
+    assert_eq!((grade.score, grade.attempt, grade.revision), (4 * POINT, 1, 1));
+    let marks: Vec<_> = grade.marks.iter().map(|mark| (&*mark.criterion, mark.points / POINT)).collect();
+    assert_eq!(marks, [("right", 3), ("tests", 0), ("style", 1)], "in the order of the rubric");
+    assert!(!fixture.needs_grading(&ada));
+    let record = fixture.grade(&ada).unwrap();
+    let grader_of = |criterion| criterion_grader(&fixture.class.world.store, &record, criterion).unwrap().unwrap();
+    assert_eq!(lookup::person(&fixture.class.world.store, &grader_of("style")).unwrap().username, "ines");
+    assert_eq!(lookup::person(&fixture.class.world.store, &grader_of("tests")).unwrap().username, "tom");
+}
+
+#[test]
+fn graders_can_conflict_only_on_the_same_criterion() {
+    let mut fixture = RubricFixture::new();
+    fixture.mark("tom", "ada", &[mark("right", 0, &["l3"])]).unwrap();
+    fixture.mark("ines", "ada", &[mark("tests", 0, &["l1"])]).unwrap();
+    let second = Body::SetMarks(RubricFixture::request("ada", &[mark("style", 0, &[]), mark("right", 0, &["l5"])]));
+    let message = fixture.refused("ines", second);
+    assert!(message.contains("Name of tom (tom) has given 3 for `Title of right`"), "{message}");
+    // The refused request changed nothing. A mark based on the current revision is accepted.
+    let marks = fixture.mark("ines", "ada", &[mark("right", 1, &["l5"])]).unwrap().marking.unwrap();
+    let revisions: Vec<_> = marks.marks.iter().map(|mark| (&*mark.criterion, mark.revision)).collect();
+    assert_eq!(revisions, [("right", 2), ("tests", 1)]);
+}
+
+#[test]
+fn clearing_mark_increments_its_revision() {
+    let mut fixture = RubricFixture::new();
+    let ada = fixture.class.ada.clone();
+    fixture.mark_all("ada");
+    let clear = MarkChange { clear: true, ..mark("tests", 1, &[]) };
+    let marking = fixture.mark("tom", "ada", &[clear]).unwrap().marking.unwrap();
+    assert!(!marking.complete && marking.marks[1].cleared);
+    assert_eq!((fixture.score(&ada), fixture.needs_grading(&ada)), (Some(7), true));
+    assert_eq!(fixture.mark("ines", "ada", &[mark("tests", 0, &["l1"])]).unwrap_err(), "STALE_REVISION");
+    fixture.mark("ines", "ada", &[mark("tests", 2, &["l1"])]).unwrap();
+    assert_eq!(fixture.score(&ada), Some(8));
+}
+
+#[test]
+fn feedback_and_adjustment_carry_over_to_grade() {
+    let mut fixture = RubricFixture::new();
+    let ada = fixture.class.ada.clone();
+    let run = |fixture: &mut RubricFixture, request| {
+        fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(request))
+    };
+    let first = run(&mut fixture, overall(0, -1, "Well argued.")).unwrap().marking.unwrap();
+    assert_eq!((&*first.feedback, first.overall_revision), ("Well argued.", 1));
+    let grade = fixture.mark_all("ada");
+    assert_eq!((grade.score, grade.adjustment, &*grade.feedback), (9 * POINT, -POINT, "Well argued."));
+    assert_eq!(run(&mut fixture, overall(0, 0, "Mine.")).unwrap_err(), "STALE_REVISION");
+    run(&mut fixture, overall(1, 1, "Very well argued.")).unwrap();
+    assert_eq!((fixture.score(&ada), &*fixture.grade(&ada).unwrap().feedback), (Some(11), "Very well argued."));
+    assert_eq!(run(&mut fixture, overall(2, -11, "")).unwrap_err(), "INVALID_ARGUMENT");
+}
+
+#[test]
+fn total_score_becomes_adjustment_if_marks_are_complete() {
+    let mut fixture = RubricFixture::new();
+    let set_total = |user: &str, score: i64, base_revision| {
+        Body::SetGrade(v1::SetGradeRequest {
+            course: "cs101".into(),
+            assignment: "hw1".into(),
+            user: user.into(),
+            score: score * POINT,
+            feedback: "As a whole.".into(),
+            attempt: 1,
+            base_revision,
+            ..v1::SetGradeRequest::default()
+        })
+    };
+    fixture.mark_all("ada");
+    let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();
+    assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, -3 * POINT, 3));
+    // While the marks are incomplete, the grade is the total score that the grader entered. Once the marks are
+    // complete, they replace that score, but the feedback is kept.
+    let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("bob", 7, 0)).unwrap().grade.unwrap();
+    assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, 0, 0));
+    let grade = fixture.mark_all("bob");
+    assert_eq!((grade.score, &*grade.feedback), (10 * POINT, "As a whole."));
+}
+
+#[test]
+fn each_attempt_has_its_own_marks() {
+    let mut fixture = RubricFixture::new();
+    let ada = fixture.class.ada.clone();
+    fixture.mark_all("ada");
+    fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
+    let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &[mark("right", 0, &["l0"])]) };
+    fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
+    assert_eq!(fixture.grade(&ada).unwrap().attempt, 1, "attempt 1 keeps the grade until attempt 2 is marked");
+    assert!(fixture.needs_grading(&ada));
+    let request =
+        v1::GetMarkingRequest { course: "cs101".into(), assignment: "hw1".into(), user: "ada".into(), attempt: 0 };
+    let marking = fixture.class.world.query("tom", |view| get_marking(view, &request)).unwrap().marking.unwrap();
+    assert_eq!((marking.attempt, marking.marks.len()), (2, 1));
+    assert_eq!(fixture.class.world.query("ada", |view| get_marking(view, &request)).unwrap_err(), "WRONG_ROLE");
+}
+
+#[test]
+fn marking_earlier_attempt_keeps_current_grade() {
+    let mut fixture = RubricFixture::new();
+    let ada = fixture.class.ada.clone();
+    fixture.mark("ines", "ada", &[mark("right", 0, &["l0"]), mark("tests", 0, &[])]).unwrap();
+    fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
+    let all = [mark("right", 0, &["l5"]), mark("tests", 0, &["l1", "l2"]), mark("style", 0, &[])];
+    let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &all) };
+    fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
+    // Ines still has the first attempt on her screen, and finishes marking it.
+    let marking = fixture.mark("ines", "ada", &[mark("style", 0, &[])]).unwrap().marking.unwrap();
+    assert_eq!((marking.attempt, marking.complete), (1, true));
+    let grade = fixture.grade(&ada).unwrap();
+    assert_eq!((grade.attempt, grade.entered_score), (2, 10 * POINT));
+}
+
+#[test]
+fn rejects_invalid_marks_with_explanation() {
+    let mut fixture = RubricFixture::new();
+    let points = |points: i64| MarkChange { points: Some(points * POINT), ..mark("right", 0, &[]) };
+    for (change, expected) in [
+        (mark("spelling", 0, &[]), "no criterion `spelling`; it has right, tests, style"),
+        (mark("right", 0, &["l9"]), "`right` has no level `l9`"),
+        (mark("right", 0, &["l5", "l3"]), "`right` takes one level, not 2"),
+        (mark("right", 0, &[]), "`right` has neither a level nor points"),
+        (points(6), "`right` gives from 0 to 5 points, not 6"),
+        (mark("right", 3, &["l5"]), "set it with revision 0"),
+    ] {
+        let refusal = fixture.refused("tom", Body::SetMarks(RubricFixture::request("ada", &[change])));
+        assert!(refusal.contains(expected), "{refusal}");
+    }
+    assert_eq!(fixture.mark("bob", "bob", &[points(5)]).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(fixture.mark("tom", "ada", &[]).unwrap_err(), "INVALID_ARGUMENT");
+}
+
+/// Older releases validate the request before they look up the student. This release must keep that order, so that all
+/// nodes give the same refusal.
+#[test]
+fn validates_request_before_student_lookup() {
+    let mut fixture = RubricFixture::new();
+    assert_eq!(fixture.mark("tom", "nobody", &[]).unwrap_err(), "INVALID_ARGUMENT");
+    fixture.class.assignment("essay", 10, |_| {});
+    let request = v1::SetMarksRequest {
+        assignment: "essay".into(),
+        ..RubricFixture::request("nobody", &[mark("right", 0, &[])])
+    };
+    let refusal = fixture.refused("tom", Body::SetMarks(request));
+    assert!(refusal.starts_with("`essay` has no rubric"), "{refusal}");
+}
+
+#[test]
+fn changes_to_marks_are_audited() {
+    let mut fixture = RubricFixture::new();
+    fixture.mark("tom", "ada", &[mark("right", 0, &["l3"])]).unwrap();
+    fixture.mark("ines", "ada", &[mark("right", 1, &["l5"]), mark("style", 0, &[])]).unwrap();
+    let entries = fixture.audit("grade.mark");
+    let last = entries.last().unwrap();
+    assert_eq!((&*last.subject, &*last.before), ("cs101/hw1 ada", "right 3 (l3)"));
+    assert_eq!(last.after, "right 5 (l5); style 2");
+}
+
+/// Returns a student's score and adjustment in whole points, and the number of marks in the grade.
+fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
+    let request = v1::GetMarkingRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: user.into(),
+        ..v1::GetMarkingRequest::default()
+    };
+    let response = fixture.class.world.query("tom", |view| get_marking(view, &request)).unwrap();
+    let grade = response.grade.unwrap();
+    (grade.score / POINT, grade.adjustment / POINT, grade.marks.len())
+}
+
+/// A curve or a CSV import changes only the grade's adjustment, so the marks are still intact after the change is
+/// undone.
+#[test]
+fn marks_are_preserved_by_bulk_changes() {
+    use v1::change_grades_request::What;
+    let mut fixture = RubricFixture::new();
+    fixture.mark_all("ada");
+    fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
+    let how = Some(v1::grade_rule::How::Add(-2 * POINT));
+    let curved = fixture.class.change_grades("hw1", What::Rule(v1::GradeRule { how, ..v1::GradeRule::default() }));
+    assert_eq!((curved.changed, grade_summary(&fixture, "ada")), (1, (8, -2, 3)));
+    fixture.class.change_grades("hw1", What::Undo(curved.change_id));
+    assert_eq!(grade_summary(&fixture, "ada"), (10, 0, 3));
+    let imported = fixture.class.change_grades("hw1", What::Csv(b"username,hw1\nada,7\nbob,6\n".to_vec()));
+    assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((7, -3, 3), (6, 0, 0)));
+    // Changing Ada's marks still updates her grade, and the adjustment is kept. Once Bob's marks are complete, they
+    // replace his imported score.
+    fixture.mark("tom", "ada", &[mark("style", 1, &["l1"])]).unwrap();
+    fixture.mark("tom", "bob", &[mark("tests", 0, &["l1"]), mark("style", 0, &[])]).unwrap();
+    assert_eq!((grade_summary(&fixture, "ada"), grade_summary(&fixture, "bob")), ((6, -3, 3), (6, 0, 3)));
+    let undone = fixture.class.change_grades("hw1", What::Undo(imported.change_id));
+    assert_eq!(undone.changed, 0, "both were marked after the import");
+}
+
+/// Also checks that the granted score is stored as an adjustment to the marks.
+#[test]
+fn regrade_request_is_sent_to_grader_of_criterion() {
+    let mut fixture = RubricFixture::new();
+    fixture.mark_all("ada");
+    fixture.mark("ines", "ada", &[mark("style", 1, &["l1"])]).unwrap();
+    fixture.mark("tom", "ada", &[mark("right", 1, &["l3"])]).unwrap();
+    let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
+    let post = v1::PostGradesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
+    fixture.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    let ask = |criterion: &str| {
+        let (course, assignment, criterion) = (course.clone(), assignment.clone(), criterion.into());
+        Body::RequestRegrade(v1::RequestRegradeRequest { course, assignment, criterion, body: "Look again.".into() })
+    };
+    assert!(fixture.refused("ada", ask("speed")).contains("right, tests, style"));
+    let asked: v1::RequestRegradeResponse = fixture.class.world.run("ada", ask("title of STYLE")).unwrap();
+    let thread = asked.thread.unwrap();
+    assert_eq!(thread.title, "Regrade of hw1: Title of style");
+    assert_eq!(
+        fixture.class.world.run::<()>("ada", ask("style")).unwrap_err(),
+        "WRONG_STATE",
+        "the criterion already has an open request"
+    );
+    let mine = v1::ListRegradesRequest { course: course.clone(), mine: true, ..Default::default() };
+    let listed = |who| {
+        fixture
+            .class
+            .world
+            .query(who, |view| crate::requests::grading::regrades::queries::list_regrades(view, &mine))
+            .unwrap()
+            .mine
+    };
+    assert_eq!((listed("ines"), listed("tom")), (1, 0));
+    let decide = v1::DecideRegradeRequest {
+        course,
+        number: thread.number,
+        grant: true,
+        body: "You are right.".into(),
+        score: Some(8 * POINT),
+        grade_revision: 3,
+        entered_score: None,
+    };
+    fixture.class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(decide)).unwrap();
+    assert_eq!(grade_summary(&fixture, "ada"), (8, 1, 3));
+}

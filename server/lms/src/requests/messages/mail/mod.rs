@@ -1,0 +1,171 @@
+//! Email notifications: each user's settings, and the record of which emails were sent or refused.
+
+mod coursework;
+mod emails;
+mod requests;
+mod threads;
+
+use lectern_proto::internal::v1::{MailPersonRecord, MailingRecord, NoteMail, SentMail};
+use lectern_proto::v1::{self, MailKind};
+
+use crate::access::context::{Tx, View};
+use crate::records::{account, mail};
+use crate::rules::audit;
+use crate::store::keys::{key1, key2};
+use crate::store::paging::{self, PageRequest};
+use crate::store::phrases::because;
+use crate::store::refusal::{Result, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, levels, lookup};
+
+pub use emails::{Email, MailTask, Request, Topic, emails, reminders, tasks};
+
+/// Turns kinds of mail on or off for the caller.
+pub(crate) fn set_mail_settings(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::SetMailSettingsRequest,
+) -> Result<v1::SetMailSettingsResponse> {
+    let user_id = tx.actor.user()?.user_id.clone();
+    let knows_all_kinds = tx.context.feature_level >= levels::MORE_MAIL;
+    let known: &[MailKind] = if knows_all_kinds { &mail::KINDS } else { &mail::LEVEL_9_KINDS };
+    if request.kinds().any(|kind| kind == MailKind::Unspecified) || request.kinds.len() > known.len() {
+        return refuse(because::no_such_mail());
+    }
+    let before = mail::person(&*tx.store, &user_id)?;
+    let is_named = |kind: MailKind| request.kinds.is_empty() || request.kinds().any(|named| named == kind);
+    let is_off = |kind: &MailKind| if is_named(*kind) { request.off } else { mail::is_off(&before, *kind) };
+    let off = known.iter().copied().filter(is_off).map(Into::into).collect();
+    let mut person = MailPersonRecord { off, knows_all_kinds, ..before };
+    if !request.off {
+        // Turning mail on also retries an address that the mail server refused.
+        person.refused_address.clear();
+    }
+    tx.put(tables::MailPeople, key1(&user_id), &person);
+    Ok(v1::SetMailSettingsResponse { settings: Some(settings(&tx.view())?) })
+}
+
+/// Returns the caller's email address and notification settings.
+pub fn get_mail_settings(view: &View<'_>, _: &v1::GetMailSettingsRequest) -> Result<v1::GetMailSettingsResponse> {
+    Ok(v1::GetMailSettingsResponse { settings: Some(settings(view)?) })
+}
+
+fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
+    let user_id = &view.actor.user()?.user_id;
+    // Read the address from the store. The actor was loaded before the command ran, so the actor's copy may be stale.
+    let address = lookup::user(view.store, user_id)?.and_then(|record| record.user).unwrap_or_default().email;
+    let person = mail::person(view.store, user_id)?;
+    let is_refused = !address.is_empty() && person.refused_address == address;
+    Ok(v1::MailSettings {
+        address,
+        off: mail::KINDS.into_iter().filter(|kind| mail::is_off(&person, *kind)).map(Into::into).collect(),
+        sending: mail::since_ms(view.store)?.is_some(),
+        refusal: if is_refused { person.refusal } else { String::new() },
+    })
+}
+
+/// Returns the addresses that the mail server refused. An address is omitted if its account now has a different
+/// address. Only administrators can make this request.
+pub fn list_refused_addresses(
+    view: &View<'_>,
+    request: &v1::ListRefusedAddressesRequest,
+) -> Result<v1::ListRefusedAddressesResponse> {
+    view.actor.require_admin()?;
+    let page = PageRequest::new(request.page_size, &request.page_token)?;
+    let pick = |key: &[u8], bytes: &[u8]| {
+        let person: MailPersonRecord = decode(Table::MailPeople, bytes)?;
+        let user_id = String::from_utf8_lossy(key);
+        let user = lookup::user(view.store, &user_id)?.and_then(|record| record.user).unwrap_or_default();
+        if person.refused_address.is_empty() || person.refused_address != user.email {
+            return Ok(None);
+        }
+        Ok(Some(v1::RefusedAddress {
+            person: Some(lookup::person(view.store, &user_id)?),
+            address: person.refused_address,
+            refusal: person.refusal,
+            refused_at_ms: person.refused_at_ms,
+        }))
+    };
+    let (addresses, next_page_token) =
+        paging::collect(view.store, tables::MailPeople, &[], Order::Ascending, &page, pick)?;
+    Ok(v1::ListRefusedAddressesResponse { addresses, next_page_token })
+}
+
+/// Clears the refusal of one account's address, or of all addresses. Only administrators can make this request.
+pub(crate) fn reset_refused_addresses(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::ResetRefusedAddressesRequest,
+) -> Result<v1::ResetRefusedAddressesResponse> {
+    tx.actor.require_admin()?;
+    let (prefix, subject) = if request.user.is_empty() {
+        (Vec::new(), "all".to_owned())
+    } else {
+        let user = account::existing(&*tx.store, &request.user)?.user.unwrap_or_default();
+        (key1(&user.user_id), user.username)
+    };
+    let mut count = 0;
+    for (key, person) in tx.store.records(tables::MailPeople, &prefix, None, Order::Ascending, usize::MAX)? {
+        if !person.refused_address.is_empty() {
+            let MailPersonRecord { off, knows_all_kinds, .. } = person;
+            tx.put(tables::MailPeople, key, &MailPersonRecord { off, knows_all_kinds, ..MailPersonRecord::default() });
+            count += 1;
+        }
+    }
+    if count > 0 {
+        audit::write(tx, audit::Entry { action: "account.reset-mail", subject: &subject, ..audit::Entry::default() });
+    }
+    Ok(v1::ResetRefusedAddressesResponse { count })
+}
+
+/// Returns true if the cluster has started sending mail.
+pub fn has_started(store: &dyn Store) -> StoreResult<bool> {
+    Ok(mail::since_ms(store)?.is_some())
+}
+
+/// Returns how many accounts have an address that the mail server refused.
+pub fn count_refused_addresses(store: &dyn Store) -> StoreResult<usize> {
+    let people = store.records(tables::MailPeople, &[], None, Order::Ascending, usize::MAX)?;
+    let mut refused = 0;
+    for (key, person) in people.into_iter().filter(|(_, person)| !person.refused_address.is_empty()) {
+        let user = lookup::user(store, &String::from_utf8_lossy(&key))?.and_then(|record| record.user);
+        refused += usize::from(user.is_some_and(|user| user.email == person.refused_address));
+    }
+    Ok(refused)
+}
+
+/// Records the emails that the leader has sent, and removes the marks for the mail tasks that the leader has finished.
+/// A mark is the stored record of a pending task. If a mark changed after the leader read it, the mark is kept.
+pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
+    if request.begins && mail::since_ms(&*tx.store)?.is_none() {
+        let since_ms = tx.now_ms();
+        tx.put(tables::Mailing, mail::MAILING.to_vec(), &MailingRecord { since_ms });
+    }
+    for sent in &request.sent {
+        record_sent(tx, sent)?;
+    }
+    for done in &request.done {
+        let key = key2(&done.course_id, &done.subject);
+        let mark = tx.store.record(tables::MailMarks, &key)?;
+        if mark.is_some_and(|mark| mark.last_index == done.last_index) {
+            tx.delete(tables::MailMarks, key);
+        }
+    }
+    Ok(())
+}
+
+fn record_sent(tx: &mut Tx<'_, '_>, sent: &SentMail) -> StoreResult<()> {
+    if sent.refusal.is_empty() {
+        tx.put_raw(tables::MailSent, key2(&sent.user_id, &sent.mail_id), key1(sent.at_ms));
+        return Ok(());
+    }
+    let person = MailPersonRecord {
+        refused_address: sent.address.clone(),
+        refusal: sent.refusal.clone(),
+        refused_at_ms: tx.now_ms(),
+        ..mail::person(&*tx.store, &sent.user_id)?
+    };
+    tx.put(tables::MailPeople, key1(&sent.user_id), &person);
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

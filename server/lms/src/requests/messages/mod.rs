@@ -1,0 +1,6 @@
+//! Threads and announcements, and how users hear of what is new.
+
+pub mod announcements;
+pub mod mail;
+pub mod notifications;
+pub mod threads;

@@ -1,0 +1,37 @@
+//! Notifications about automatic tests that need an instructor's attention.
+
+use lectern_proto::v1::{Notification, NotificationKind};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::assignment;
+use crate::records::checks::checker;
+use crate::requests::messages::notifications::{assignment_notification, id_prefix};
+use crate::store::refusal::Result;
+
+/// Returns a notification for each checker that has failed checks, or that reported a result above its total (the test
+/// score that earns full points). Returns nothing unless the caller is an instructor.
+pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
+    let mut found = Vec::new();
+    if !access.is_instructor() {
+        return Ok(found);
+    }
+    for assignment in assignment::published_assignments(view.store, &access.course.course_id)? {
+        let Some(checker) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else { continue };
+        let notification = |kind: NotificationKind, at_ms: i64, count: u32| Notification {
+            id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),
+            kind: kind.into(),
+            at_ms,
+            count,
+            ..assignment_notification(access, &assignment)
+        };
+        let failed = checker.counts.unwrap_or_default().failed;
+        if let Some(at_ms) = checker.failed_at_ms.filter(|_| failed > 0) {
+            found.push(notification(NotificationKind::CheckFailed, at_ms, failed));
+        }
+        if let Some(at_ms) = checker.total_exceeded_at_ms {
+            found.push(notification(NotificationKind::CheckerTotal, at_ms, 1));
+        }
+    }
+    Ok(found)
+}

@@ -1,0 +1,92 @@
+//! Gives the tutor the data it needs to avoid leaking solutions.
+//!
+//! The tutor can only read what the asker can read, so the tutor doesn't know the correct answers. For each question,
+//! the tutor gets two extra inputs. The first is the list of assignments that the question quotes, so that the tutor
+//! can recognize graded work even if the asker doesn't name it. The second is a set of digests of the correct answers.
+
+use std::collections::BTreeSet;
+
+use lectern_fingerprint::Quotes;
+use lectern_markdown::without_comments;
+use lectern_proto::internal::v1::{CourseRecord, ThreadRecord};
+use lectern_proto::v1;
+
+use crate::access::context::View;
+use crate::records::quizzes::right_answers;
+use crate::records::{assignment, audience};
+use crate::requests::messages::threads::tutor::thread_for_tutor;
+use crate::rules::quizzes::exams;
+use crate::store::keys::key1;
+use crate::store::phrases::because;
+use crate::store::refusal::Result;
+use crate::store::{Order, StoreExt, limits, lookup, paging, tables};
+
+/// The number of most recent messages that are searched for quotes.
+const MAX_SCANNED_MESSAGES: usize = 50;
+/// The maximum number of bytes searched for quotes. The language model receives less text than this. The limit is still
+/// low enough that every word sequence can be indexed.
+const MAX_SCANNED_BYTES: usize = 2 * limits::BODY_BYTES;
+
+/// Returns the assignments that a question quotes, and digests of the correct answers that the tutor must not reveal.
+pub fn guard_answer(view: &View<'_>, request: &v1::GuardAnswerRequest) -> Result<v1::GuardAnswerResponse> {
+    view.actor.require_tutor()?;
+    let (course, thread) = thread_for_tutor(view.store, &request.course, request.number)?;
+    // Check for a running exam now. The answer is streamed to the student before it is saved, so a check at saving time
+    // would be too late.
+    exams::require_no_running_exam(view.store, &thread.author_user_id)?;
+    if request.key.is_empty() {
+        return Ok(v1::GuardAnswerResponse::default());
+    }
+    let key = <[u8; 32]>::try_from(&*request.key).map_err(|_| because::bad_key_length())?;
+    let quotes = Quotes::new(&question_text(view, &thread)?);
+    let about = lookup::assignment(view.store, &course.course_id, &thread.assignment_id)?;
+    let assignment_slug = about.map(|assignment| assignment.slug).unwrap_or_default();
+    let right_answers::GuardedAnswers { fingerprint, quoted } =
+        right_answers::guard(view, &course, &quotes, &assignment_slug, key)?;
+    let quoted_slugs = quoted_assignments(view, &course, &thread.author_user_id, &quotes, &quoted)?;
+    Ok(v1::GuardAnswerResponse { quoted: quoted_slugs, fingerprint: Some(fingerprint.to_proto()) })
+}
+
+/// Joins the thread's title and the asker's recent messages in order, so that a quote split across two messages is
+/// still found.
+fn question_text(view: &View<'_>, thread: &ThreadRecord) -> Result<String> {
+    let prefix = key1(&thread.thread_id);
+    let messages =
+        view.store.records(tables::ThreadMessages, &prefix, None, Order::Descending, MAX_SCANNED_MESSAGES)?;
+    let newest_first = messages.into_iter().map(|(_, message)| message);
+    let mut remaining_bytes = MAX_SCANNED_BYTES;
+    let latest = newest_first.filter(|message| message.author_user_id == thread.author_user_id).map_while(|message| {
+        remaining_bytes = remaining_bytes.checked_sub(message.body.len())?;
+        Some(message.body)
+    });
+    let mut texts: Vec<String> = latest.collect();
+    texts.push(thread.title.clone());
+    texts.reverse();
+    Ok(texts.join("\n"))
+}
+
+/// Returns the slug of each assignment that is listed in `quizzes` or has its description quoted in the question.
+/// Unpublished assignments and those of other sections are left out, because the asker can't read them.
+fn quoted_assignments(
+    view: &View<'_>,
+    course: &CourseRecord,
+    asker_id: &str,
+    quotes: &Quotes,
+    quizzes: &BTreeSet<String>,
+) -> Result<Vec<String>> {
+    let mut found = Vec::new();
+    let (prefix, limit) = (key1(&course.course_id), assignment::MAX_ASSIGNMENTS);
+    paging::each(view.store, tables::Assignments, &prefix, limit, |assignment| {
+        let description = assignment.settings.as_ref().map_or("", |settings| &settings.description);
+        let is_quoted = quizzes.contains(&assignment.slug) || quotes.contains(&without_comments(description));
+        if !assignment.deleted
+            && assignment::is_published(&assignment)
+            && is_quoted
+            && audience::includes(view.store, &assignment, asker_id)?
+        {
+            found.push(assignment.slug);
+        }
+        Ok(())
+    })?;
+    Ok(found)
+}

@@ -1,0 +1,150 @@
+//! Collects the staff's answers in public threads, so that the tutor can search them.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::internal::v1::{ThreadMessageRecord, ThreadRecord};
+use lectern_proto::v1::{self, ThreadVisibility};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::store::keys::key1;
+use crate::store::refusal::Result;
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
+
+/// The maximum number of threads to search for answers, starting with the course's newest.
+const MAX_THREADS: usize = 2_000;
+/// The number of messages that are read from the start of a thread.
+const MAX_MESSAGES: usize = 20;
+const MAX_ANSWERS: usize = 300;
+const MAX_TOTAL_BYTES: usize = 512 * 1024;
+const MAX_QUESTION_BYTES: usize = 240;
+
+/// Returns the staff's answers in the threads that the whole course can read, newest first. Skips a thread about an
+/// assignment unless the assignment is among `assignments` and has opened.
+pub(crate) fn for_tutor(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignments: &[v1::Assignment],
+) -> Result<Vec<v1::StaffAnswer>> {
+    let open: BTreeSet<&str> =
+        assignments.iter().filter(|it| !it.content_hidden).map(|it| it.assignment_id.as_str()).collect();
+    let is_searchable = |thread: &ThreadRecord| {
+        thread.visibility() == ThreadVisibility::Course
+            && thread.message_count > 1
+            && (thread.assignment_id.is_empty() || open.contains(thread.assignment_id.as_str()))
+    };
+    let prefix = key1(&access.course.course_id);
+    let threads = view.store.records(tables::Threads, &prefix, None, Order::Descending, MAX_THREADS)?;
+    let (mut answers, mut remaining_bytes) = (Vec::new(), MAX_TOTAL_BYTES);
+    for thread in threads.into_iter().map(|(_, thread)| thread).filter(is_searchable) {
+        let Some(answer) = read(view.store, &thread)? else { continue };
+        let Some(rest) = remaining_bytes.checked_sub(answer.answer.len()) else { continue };
+        remaining_bytes = rest;
+        answers.push(answer);
+        if answers.len() == MAX_ANSWERS {
+            break;
+        }
+    }
+    Ok(answers)
+}
+
+/// Returns a thread's question with the answers that staff wrote or endorsed. Returns `None` if there is no such
+/// answer, or if the question is hidden.
+fn read(store: &dyn Store, thread: &ThreadRecord) -> StoreResult<Option<v1::StaffAnswer>> {
+    let rows = store.records(tables::ThreadMessages, &key1(&thread.thread_id), None, Order::Ascending, MAX_MESSAGES)?;
+    let mut messages = rows.into_iter().map(|(_, message)| message);
+    let is_shown = |message: &ThreadMessageRecord| message.hidden_by_user_id.is_empty() && !message.held;
+    let Some(first) = messages.next().filter(is_shown) else { return Ok(None) };
+    // If staff published this thread as a question and answer, only endorsed messages count. This lets staff withdraw
+    // the answer by removing its endorsement.
+    let is_answer = |message: &ThreadMessageRecord| {
+        !message.endorsed_by_user_id.is_empty() || (message.from_staff && !thread.published)
+    };
+    let answers: Vec<String> = messages.filter(is_shown).filter(is_answer).map(|message| message.body).collect();
+    if answers.is_empty() {
+        return Ok(None);
+    }
+    let question =
+        if first.body.contains(&thread.title) { first.body } else { format!("{} – {}", thread.title, first.body) };
+    let mut question = question.split_whitespace().collect::<Vec<_>>().join(" ");
+    if question.len() > MAX_QUESTION_BYTES {
+        question.truncate(question.floor_char_boundary(MAX_QUESTION_BYTES));
+        question.push('…');
+    }
+    Ok(Some(v1::StaffAnswer { number: thread.number, question, answer: answers.join("\n\n") }))
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_proto::internal::v1::command::Body;
+
+    use super::*;
+    use crate::fixture::Class;
+    use crate::requests::admin::tutors::prepare_answer;
+
+    fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> u64 {
+        let (course, title, body) = ("cs101".into(), "Is 0 even?".into(), "I am\nnot sure.".into());
+        let request = v1::CreateThreadRequest { course, title, body, ..request };
+        class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).unwrap().thread.unwrap().number
+    }
+
+    fn reply(class: &mut Class, who: &str, number: u64, body: &str) {
+        let request = v1::ReplyThreadRequest { course: "cs101".into(), number, body: body.into() };
+        class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
+    }
+
+    fn public(assignment: &str) -> v1::CreateThreadRequest {
+        let visibility = ThreadVisibility::Course.into();
+        v1::CreateThreadRequest { assignment: assignment.into(), visibility, ..Default::default() }
+    }
+
+    /// Returns a class in which thread 1 is Ada's question to the tutor.
+    fn class() -> Class {
+        let mut class = Class::new();
+        ask(&mut class, "ada", v1::CreateThreadRequest { asked_of: v1::AskedOf::Tutor.into(), ..Default::default() });
+        class
+    }
+
+    fn answers(class: &Class) -> Vec<v1::StaffAnswer> {
+        let request = v1::PrepareAnswerRequest { course: "cs101".into(), number: 1 };
+        class.world.query("ada", |view| prepare_answer(view, &request)).unwrap().staff_answers
+    }
+
+    #[test]
+    fn tutor_gets_only_public_staff_messages() {
+        let mut class = class();
+        let visibility = ThreadVisibility::Private.into();
+        let private = ask(&mut class, "bob", v1::CreateThreadRequest { visibility, ..Default::default() });
+        reply(&mut class, "ines", private, "Between us: yes.");
+        let number = ask(&mut class, "bob", public(""));
+        reply(&mut class, "ada", number, "No.");
+        assert_eq!(answers(&class), []);
+        reply(&mut class, "ines", number, "Yes.");
+        let question = "Is 0 even? – I am not sure.".into();
+        assert_eq!(answers(&class), [v1::StaffAnswer { number, question, answer: "Yes.".into() }]);
+    }
+
+    #[test]
+    fn tutor_does_not_get_hidden_messages() {
+        for message in [1, 2] {
+            let mut class = class();
+            let number = ask(&mut class, "bob", public(""));
+            reply(&mut class, "ines", number, "Yes.");
+            let (course, reason) = ("cs101".into(), "wrong".into());
+            let hide = v1::HideMessageRequest { course, number, message, withdraw: false, reason };
+            class.world.run::<v1::HideMessageResponse>("ines", Body::HideMessage(hide)).unwrap();
+            assert_eq!(answers(&class), [], "message {message}");
+        }
+    }
+
+    #[test]
+    fn tutor_gets_no_answers_about_unpublished_assignment() {
+        let mut class = class();
+        class.assignment("hw1", 10, |_| {});
+        let number = ask(&mut class, "bob", public("hw1"));
+        reply(&mut class, "ines", number, "Yes.");
+        assert_eq!(answers(&class).len(), 1);
+        class.change_settings("hw1", |settings| settings.published = false);
+        assert_eq!(answers(&class), []);
+    }
+}

@@ -1,0 +1,121 @@
+//! Imports teams from a CSV file. The import first builds a plan without writing anything, and then applies the plan. A
+//! preview builds the same plan, so the preview matches the real import.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_proto::internal::v1::{ImportedRow, TeamSetRecord};
+use lectern_proto::v1::{self, ImportAction};
+
+use crate::access::actor::{Actor, CourseAccess};
+use crate::access::context::{Tx, View};
+use crate::access::enrollment;
+use crate::records::account;
+use crate::records::team::{find_set, team_in_set};
+use crate::requests::people::sis::{self, Column};
+use crate::requests::people::sis_users::is_login_of_another;
+use crate::requests::people::teams::sets::{get_or_create_team, move_members, saturating_u32, write_audit};
+use crate::store::phrases::{because, names, rows, trail};
+use crate::store::refusal::{Failure, Result, bad_row, refuse};
+use crate::store::{Store, levels, validate};
+
+const COLUMNS: &[Column] =
+    &[&["team", "group", "team_name", "group_name"], &["user_id"], &["login_id", "user_login_id"]];
+
+/// The changes that an import will make.
+struct Plan {
+    access: CourseAccess,
+    set: TeamSetRecord,
+    /// The user id and new team name of each student who joins or changes a team.
+    moves: Vec<(String, String)>,
+    rows: Vec<ImportedRow>,
+    /// The response, with its `rows` field left empty.
+    response: v1::ImportTeamsResponse,
+}
+
+/// Assigns students to the teams given in the file. Students who aren't listed keep their teams.
+pub(crate) fn import_teams(tx: &mut Tx<'_, '_>, request: &v1::ImportTeamsRequest) -> Result<v1::ImportTeamsResponse> {
+    let plan = plan(tx.store, &tx.actor, request)?;
+    let response = v1::ImportTeamsResponse { rows: sis::response_rows(tx, plan.rows), ..plan.response };
+    if request.preview {
+        return Ok(response);
+    }
+    let mut moves = BTreeMap::new();
+    for (user_id, name) in plan.moves {
+        moves.insert(user_id, Some(get_or_create_team(tx, &plan.set, &name)?.team_id));
+    }
+    move_members(tx, &plan.access, &plan.set, &moves)?;
+    write_audit(tx, &plan.access, "team.import", &plan.set.name, &"", &trail::teams_imported(&response.moved));
+    Ok(response)
+}
+
+/// Returns the response that `import_teams` would give, without changing anything.
+pub fn preview_teams(view: &View<'_>, request: &v1::ImportTeamsRequest) -> Result<v1::ImportTeamsResponse> {
+    let plan = plan(view.store, view.actor, request)?;
+    Ok(v1::ImportTeamsResponse { rows: sis::preview_rows(&plan.rows), ..plan.response })
+}
+
+fn plan(store: &dyn Store, actor: &Actor, request: &v1::ImportTeamsRequest) -> Result<Plan> {
+    let access = CourseAccess::open(store, actor, &request.course)?;
+    access.require_staff()?;
+    access.require_open()?;
+    if access.is_limited() {
+        return refuse(because::teams_need_all_sections());
+    }
+    let set = find_set(store, &access.course, &request.team_set)?;
+    let sheet = sis::import(&names::the_file(), &request.csv, COLUMNS)?;
+    let id_column = if sheet.missing.contains(&"login_id") { "user_id" } else { "login_id" };
+    sheet.require(&names::the_file(), &["team", id_column])?;
+    let (mut imported, mut moves, mut problems) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut line_by_user_id, mut teams) = (BTreeMap::new(), BTreeSet::new());
+    for row in &sheet.rows {
+        let [team, user_id, login] = row.cells.as_slice() else { unreachable!("a row has a cell for each column") };
+        let name = if user_id.is_empty() { login } else { user_id };
+        let found = find_student(store, &access, name).and_then(|student| Ok((student, validate::line("team", team)?)));
+        let problem = match (row.problem.clone(), found) {
+            (Some(problem), _) => problem,
+            (None, Err(Failure::Refused(refusal))) => refusal.words,
+            (None, Err(error)) => return Err(error),
+            (None, Ok((student, _))) if !user_id.is_empty() && is_login_of_another(store, login, &student.user_id)? => {
+                rows::two_accounts(&login.as_str())
+            }
+            (None, Ok((student, team))) => {
+                if let Some(line) = line_by_user_id.insert(student.user_id.clone(), row.line) {
+                    rows::same_student(&line)
+                } else {
+                    let current_team =
+                        team_in_set(store, &set.set_id, &student.user_id)?.map(|team| team.name).unwrap_or_default();
+                    let stays = current_team.to_lowercase() == team.to_lowercase();
+                    let message = match (stays, current_team.is_empty()) {
+                        (true, _) => rows::is_in_team(&team),
+                        (false, true) => rows::joins_team(&team),
+                        (false, false) => rows::moves_between_teams(&current_team, &team),
+                    };
+                    let action = if stays { ImportAction::Unchanged } else { ImportAction::Update };
+                    imported.push(sis::imported_row(row.line, action, &student.username, message));
+                    teams.insert(team.to_lowercase());
+                    if !stays {
+                        moves.push((student.user_id, team));
+                    }
+                    continue;
+                }
+            }
+        };
+        problems.push(bad_row(row.line, &**name, problem));
+    }
+    let is_partial = request.partial && levels::has_partial_imports(store)?;
+    if !is_partial && !problems.is_empty() {
+        return Err(sis::bad_rows(problems).into());
+    }
+    let unchanged = saturating_u32(imported.len() - moves.len());
+    imported.extend(problems.iter().map(sis::refused_row));
+    imported.sort_by_key(|row| row.line);
+    let (teams, changed) = (saturating_u32(teams.len()), saturating_u32(moves.len()));
+    let response = v1::ImportTeamsResponse { rows: Vec::new(), teams, moved: changed, unchanged };
+    Ok(Plan { access, set, moves, rows: imported, response })
+}
+
+/// Looks up a student of the course by SIS id or login.
+fn find_student(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<v1::PersonRef> {
+    let by_sis_id = account::by_sis_id(store, name)?.and_then(|record| record.user);
+    enrollment::require_student(store, access, by_sis_id.as_ref().map_or(name, |user| &user.user_id))
+}

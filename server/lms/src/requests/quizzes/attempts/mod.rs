@@ -1,0 +1,265 @@
+//! Quiz attempts: starting one, saving answers, submitting it, and reading attempts.
+//!
+//! Attempts are timed by cluster time only. An attempt ends when the student submits it, or when its time runs out. In
+//! the second case, the saved answers are submitted (`closing/`), even if the client has disconnected.
+
+use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, QuizAttemptRecord, QuizRecord};
+use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
+
+use crate::access::actor::{CourseAccess, Role};
+use crate::access::context::{Audience, Tx, View};
+use crate::records::quizzes::draw::Draw;
+use crate::records::quizzes::{attempt, bank, quiz, results, time};
+use crate::records::submission::resolve_user;
+use crate::records::{admission, dates, late_terms};
+use crate::rules::late_cost;
+use crate::rules::quizzes::{attempt_record, closing, completion, exams, reserve};
+use crate::store::keys::{key1, key2, key3};
+use crate::store::paging::{self, PageRequest};
+use crate::store::phrases::because;
+use crate::store::refusal::{Refusal, Result, check_revision, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::{Order, StoreExt, limits};
+
+/// Starts a new attempt, or resumes the attempt in progress.
+pub(crate) fn start_quiz_attempt(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::StartQuizAttemptRequest,
+) -> Result<v1::StartQuizAttemptResponse> {
+    let access = open_as_student(tx, &request.course)?;
+    let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let user_id = tx.actor.user_id().to_owned();
+    let latest = attempt::latest(&*tx.store, &assignment.assignment_id, &user_id)?;
+    let used = latest.as_ref().map_or(0, |latest| latest.attempt);
+    if let Some(open) = latest.filter(attempt::is_in_progress) {
+        let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &open)?;
+        if !time::is_over(ends_at_ms, tx.now_ms()) {
+            let attempt = open.attempt;
+            return Ok(v1::StartQuizAttemptResponse { attempt, resumed: true, ends_at_ms, now_ms: tx.now_ms() });
+        }
+        completion::complete(tx, &access.course, &assignment, open, ends_at_ms)?;
+    }
+    let dates = dates::effective(&*tx.store, &access.course, &assignment, &user_id)?;
+    require_quiz_open(&assignment, &dates, tx.now_ms())?;
+    admission::require(&*tx.store, &assignment, &user_id)?;
+    require_attempts_left(&assignment, &dates, used)?;
+    late_terms::require_retake_paid(&*tx.store, &assignment, &user_id)?;
+    late_cost::require_lateness_paid(&tx.view(), &access.course, &assignment, &user_id, tx.now_ms())?;
+    let slug = &assignment.slug;
+    let Some(quiz) = quiz::read(&*tx.store, &assignment)? else {
+        return refuse(because::quiz_is_empty(&slug));
+    };
+    let quiz_settings = quiz.settings.clone().unwrap_or_default();
+    if quiz_settings.access_code != request.access_code.trim() {
+        return refuse(because::wrong_access_code(&slug));
+    }
+    let questions = draw_questions(tx, &assignment, &quiz, &user_id, used + 1)?;
+    reserve::reserve_questions(tx, quiz, &questions)?;
+    let attempt = QuizAttemptRecord {
+        course_id: assignment.course_id.clone(),
+        assignment_id: assignment.assignment_id.clone(),
+        attempt: used + 1,
+        continuations: attempt::continuations(&*tx.store, &assignment, &user_id)?,
+        state: QuizAttemptState::InProgress.into(),
+        started_at_ms: tx.now_ms(),
+        time_limit_seconds: quiz_settings.time_limit_seconds,
+        exam: quiz_settings.exam,
+        points_possible: questions.iter().map(|question| question.points).sum(),
+        questions,
+        user_id,
+        ..QuizAttemptRecord::default()
+    };
+    attempt_record::put(tx, &attempt);
+    tx.put_raw(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt), attempt.attempt.to_be_bytes().to_vec());
+    exams::begin(tx, &attempt);
+    let ends_at_ms = closing::schedule_close(tx, &access.course, &assignment, &attempt)?;
+    attempt_record::notify(tx, &attempt);
+    Ok(v1::StartQuizAttemptResponse { attempt: attempt.attempt, resumed: false, ends_at_ms, now_ms: tx.now_ms() })
+}
+
+/// Saves the answer to one question of an attempt in progress.
+pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) -> Result<v1::SaveAnswerResponse> {
+    let access = open_as_student(tx, &request.course)?;
+    let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let mut attempt = own_attempt(tx, &assignment, request.attempt)?;
+    let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &attempt)?;
+    if !attempt::is_in_progress(&attempt) || time::is_over(ends_at_ms, tx.now_ms()) {
+        return Err(attempt_ended_refusal(&assignment, &attempt, ends_at_ms).into());
+    }
+    let now_ms = tx.now_ms();
+    let Some(question) = (request.number as usize).checked_sub(1).and_then(|index| attempt.questions.get_mut(index))
+    else {
+        return Err(because::no_question_in_attempt(&attempt.attempt, &request.number).into());
+    };
+    check_revision(request.base_revision, question.revision, || Ok(because::answered_elsewhere(&request.number)))?;
+    let answer = request.answer.clone().unwrap_or_default();
+    let kind = bank::version(&*tx.store, &question.item_id, question.version)?.kind();
+    attempt::check_answer(kind, question, &answer)?;
+    question.answer = Some(answer);
+    question.revision += 1;
+    question.saved_at_ms = Some(now_ms);
+    let revision = question.revision;
+    attempt_record::put(tx, &attempt);
+    tx.event(EventKind::Quiz, &attempt.course_id, &attempt.assignment_id, Audience::User(attempt.user_id.clone()));
+    Ok(v1::SaveAnswerResponse { revision, saved_at_ms: now_ms, ends_at_ms })
+}
+
+/// Submits an attempt. Submitting it again returns the same result.
+pub(crate) fn finish_quiz_attempt(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::FinishQuizAttemptRequest,
+) -> Result<v1::FinishQuizAttemptResponse> {
+    let access = open_as_student(tx, &request.course)?;
+    let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let mut attempt = own_attempt(tx, &assignment, request.attempt)?;
+    if attempt::is_in_progress(&attempt) {
+        let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &attempt)?;
+        attempt = completion::complete(tx, &access.course, &assignment, attempt, ends_at_ms)?;
+    }
+    let shown = results::summary(&tx.view(), &access, &assignment, &attempt)?;
+    Ok(v1::FinishQuizAttemptResponse { attempt: Some(shown) })
+}
+
+/// Returns an attempt with its questions, omitting anything that the caller may not see.
+pub fn get_quiz_attempt(view: &View<'_>, request: &v1::GetQuizAttemptRequest) -> Result<v1::GetQuizAttemptResponse> {
+    let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
+    let assignment = quiz::open(view.store, &access, &request.assignment)?;
+    let user_id = resolve_user(view, &access, &request.user)?;
+    let found = match request.attempt {
+        0 => attempt::latest(view.store, &assignment.assignment_id, &user_id)?,
+        attempt => view.store.record(tables::QuizAttempts, &key3(&assignment.assignment_id, &user_id, attempt))?,
+    };
+    let Some(attempt) = found else {
+        return Err(because::no_quiz_attempt(&assignment.slug).into());
+    };
+    let attempt = Some(results::with_questions(view, &access, &assignment, &attempt)?);
+    Ok(v1::GetQuizAttemptResponse { attempt, now_ms: view.now_ms })
+}
+
+/// Lists attempts, ordered by student and without their questions. Staff get the attempts of the students they oversee,
+/// and students get their own.
+pub fn list_quiz_attempts(
+    view: &View<'_>,
+    request: &v1::ListQuizAttemptsRequest,
+) -> Result<v1::ListQuizAttemptsResponse> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    let assignment = quiz::open(view.store, &access, &request.assignment)?;
+    let page = PageRequest::new(request.page_size, &request.page_token)?;
+    let prefix = if access.is_staff() {
+        key1(&assignment.assignment_id)
+    } else {
+        key2(&assignment.assignment_id, view.actor.user_id())
+    };
+    let rows = (Table::QuizAttempts, &*prefix, Order::Ascending);
+    let (attempts, next_page_token) = paging::scan(view.store, rows, &page, |attempt: QuizAttemptRecord| {
+        if access.is_staff() && !access.oversees(view.store, &attempt.user_id)? {
+            return Ok(None);
+        }
+        results::summary(view, &access, &assignment, &attempt).map(Some)
+    })?;
+    Ok(v1::ListQuizAttemptsResponse { attempts, next_page_token })
+}
+
+fn open_as_student(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
+    let access = tx.course(course, Role::Student)?;
+    Ok(access)
+}
+
+fn own_attempt(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, attempt: u32) -> Result<QuizAttemptRecord> {
+    let key = key3(&assignment.assignment_id, tx.actor.user_id(), attempt);
+    tx.store
+        .record(tables::QuizAttempts, &key)?
+        .ok_or_else(|| because::no_attempt_to_answer(&attempt, &assignment.slug).into())
+}
+
+fn attempt_ended_refusal(
+    assignment: &AssignmentRecord,
+    attempt: &QuizAttemptRecord,
+    ends_at_ms: Option<i64>,
+) -> Refusal {
+    let (slug, number) = (&assignment.slug, attempt.attempt);
+    let ended = attempt.completed_at_ms.or(ends_at_ms).unwrap_or(attempt.started_at_ms);
+    let at = dates::rfc3339(ended);
+    let timed_out = attempt::is_in_progress(attempt) || attempt.timed_out;
+    let make_refusal = if timed_out { because::attempt_timed_out } else { because::attempt_submitted };
+    make_refusal(&number, &slug, &at).with("ended_at_ms", ended)
+}
+
+fn require_quiz_open(assignment: &AssignmentRecord, dates: &dates::EffectiveDates, now_ms: i64) -> Result<()> {
+    let slug = &assignment.slug;
+    if !dates.is_unlocked(now_ms) {
+        let unlock = dates.unlock_at_ms.unwrap_or_default();
+        return Err(because::quiz_not_open(&slug, &dates::rfc3339(unlock)).with("unlock_at_ms", unlock).into());
+    }
+    if dates.is_past_lock(now_ms) {
+        let lock = dates.lock_at_ms.unwrap_or_default();
+        return Err(because::quiz_closed(&slug, &dates::rfc3339(lock)).with("lock_at_ms", lock).into());
+    }
+    Ok(())
+}
+
+fn require_attempts_left(assignment: &AssignmentRecord, dates: &dates::EffectiveDates, used: u32) -> Result<()> {
+    if used as usize >= limits::QUIZ_ATTEMPTS {
+        return refuse(because::too_many_quiz_attempts(&assignment.slug, &used));
+    }
+    let allowed = dates.allowed_attempts(&assignment.settings.clone().unwrap_or_default());
+    if allowed == 0 || used < allowed {
+        return Ok(());
+    }
+    let refusal = because::no_attempts_left(&used, &allowed, &assignment.slug);
+    Err(refusal.with("used", used).with("allowed", allowed).into())
+}
+
+/// Selects the questions for a new attempt, and shuffles questions and options if required.
+fn draw_questions(
+    tx: &Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    quiz: &QuizRecord,
+    user_id: &str,
+    attempt: u32,
+) -> Result<Vec<AttemptQuestionRecord>> {
+    let quiz_settings = quiz.settings.clone().unwrap_or_default();
+    let mut draw = Draw::new(&*tx.store, &tx.context, &assignment.assignment_id, user_id, attempt)?;
+    let singles: Vec<u32> = quiz_settings.entries.iter().map(|entry| entry.item).filter(|item| *item > 0).collect();
+    let (mut asked, mut questions) = (singles, Vec::new());
+    let mut question_bank = quiz::Bank::new(&*tx.store, &quiz.course_id);
+    for entry in &quiz_settings.entries {
+        let items = match &entry.pool {
+            None => bank::read(&*tx.store, &quiz.course_id, entry.item)?.into_iter().collect(),
+            Some(pool) => {
+                let mut items = question_bank.in_pool(pool)?;
+                items.retain(|item| !asked.contains(&item.number));
+                let drawn = draw.choose(items, pool.draw as usize);
+                if drawn.len() < pool.draw as usize {
+                    let slug = &assignment.slug;
+                    return refuse(because::cannot_draw_questions(&slug));
+                }
+                drawn
+            }
+        };
+        for item in items {
+            asked.push(item.number);
+            let content = bank::version(&*tx.store, &item.item_id, item.version)?;
+            let mut order: Vec<u32> = (1..).take(content.options.len()).collect();
+            if quiz_settings.shuffle_options || content.kind() == ItemKind::Ordering {
+                draw.shuffle(&mut order);
+            }
+            questions.push(AttemptQuestionRecord {
+                item_id: item.item_id,
+                item: item.number,
+                version: item.version,
+                topics: content.topics,
+                points: entry.points,
+                order,
+                ..AttemptQuestionRecord::default()
+            });
+        }
+    }
+    if quiz_settings.shuffle_questions {
+        draw.shuffle(&mut questions);
+    }
+    Ok(questions)
+}
+
+#[cfg(test)]
+mod tests;

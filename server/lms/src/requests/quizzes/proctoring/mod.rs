@@ -1,0 +1,299 @@
+//! Lets staff monitor a running quiz or exam, add time to attempts, and reopen attempts.
+//!
+//! Reopening never changes a submission or its receipt. It starts a *continuation*: a new attempt with the same
+//! questions and answers. A continuation doesn't count towards the attempt limit. When it ends, its score replaces the
+//! score of the reopened attempt.
+
+use lectern_proto::internal::v1::{
+    AssignmentRecord, AttemptQuestionRecord, ContinuationRecord, EnrollmentRecord, QuizAttemptRecord, Words,
+};
+use lectern_proto::v1::{self, ExamineeSelection, ExamineeState, QuizAttemptState};
+
+use crate::access::actor::{CourseAccess, Role};
+use crate::access::context::{Tx, View};
+use crate::access::{enrollment, sections};
+use crate::records::quizzes::{attempt, quiz, results, score, time};
+use crate::records::{audience, extension, grade};
+use crate::rules::audit;
+use crate::rules::quizzes::{attempt_record, closing, completion, exams};
+use crate::store::keys::{key1, key2, key3};
+use crate::store::paging::{self, PageRequest};
+use crate::store::phrases::{because, trail};
+use crate::store::refusal::{Refusal, Result, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, levels, limits, lookup, validate};
+
+/// The maximum time that one command can give to an attempt (one week).
+const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;
+
+/// Lists the students to whom a quiz is assigned, with the state of their latest attempt. Staff only.
+pub fn list_examinees(view: &View<'_>, request: &v1::ListExamineesRequest) -> Result<v1::ListExamineesResponse> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    access.require_staff()?;
+    let quiz = quiz::open(view.store, &access, &request.assignment)?;
+    let section_id = sections::resolve_optional(view.store, &access.course, &request.section)?;
+    let page = PageRequest::new(request.page_size, &request.page_token)?;
+    let prefix = key1(&access.course.course_id);
+    let rows = (Table::Enrollments, &*prefix, Order::Ascending);
+    let (examinees, next_page_token) = paging::scan(view.store, rows, &page, |student: EnrollmentRecord| {
+        let is_listed = enrollment::is_graded_student(&student)
+            && access.sees(&student)
+            && section_id.as_ref().is_none_or(|id| sections::contains(&student, id))
+            && audience::includes(view.store, &quiz, &student.user_id)?;
+        is_listed.then(|| examinee(view, &access, &quiz, &student)).transpose()
+    })?;
+    Ok(v1::ListExamineesResponse { examinees, next_page_token, now_ms: view.now_ms })
+}
+
+/// Adds time to attempts in progress.
+pub(crate) fn add_quiz_time(tx: &mut Tx<'_, '_>, request: &v1::AddQuizTimeRequest) -> Result<v1::AddQuizTimeResponse> {
+    let access = tx.course(&request.course, Role::Staff)?;
+    let quiz = quiz::open(&*tx.store, &access, &request.assignment)?;
+    let reason = validate::optional_line("reason", &request.reason)?;
+    if !(1..=MAX_SECONDS).contains(&request.seconds) {
+        return refuse(because::bad_added_time());
+    }
+    let selected = Selected::read(&*tx.store, &access, request.selection.as_ref())?;
+    let mut examinees = Vec::new();
+    for student in &selected.students {
+        let latest = attempt::latest(&*tx.store, &quiz.assignment_id, &student.user_id)?;
+        let Some(mut open) = latest.filter(attempt::is_in_progress) else {
+            selected.skip(&*tx.store, student, |name| because::not_taking_quiz(&name, &quiz.slug))?;
+            continue;
+        };
+        let ends_at_ms = time::ends_at(&*tx.store, &access.course, &quiz, &open)?;
+        if ends_at_ms.is_none() {
+            selected.skip(&*tx.store, student, |name| because::attempt_has_no_end(&name, &quiz.slug))?;
+            continue;
+        }
+        open.added_seconds = open.added_seconds.saturating_add(request.seconds);
+        attempt_record::put(tx, &open);
+        closing::schedule_close(tx, &access.course, &quiz, &open)?;
+        attempt_record::notify(tx, &open);
+        examinees.push(examinee(&tx.view(), &access, &quiz, student)?);
+    }
+    if examinees.is_empty() {
+        return refuse(because::nobody_taking_quiz(&quiz.slug));
+    }
+    let change = trail::time_added(&request.seconds, &names(&*tx.store, &examinees)?);
+    write_audit(tx, &access, &quiz, &examinees, ("quiz.add-time", &change), &reason);
+    Ok(v1::AddQuizTimeResponse { examinees, now_ms: tx.now_ms() })
+}
+
+/// Lets students continue their latest attempt, even after the closing date.
+pub(crate) fn reopen_quiz_attempts(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::ReopenQuizAttemptsRequest,
+) -> Result<v1::ReopenQuizAttemptsResponse> {
+    let access = tx.course(&request.course, Role::Staff)?;
+    let quiz = AssignmentRecord { has_reopened: true, ..quiz::open(&*tx.store, &access, &request.assignment)? };
+    let reason = validate::optional_line("reason", &request.reason)?;
+    if request.seconds > MAX_SECONDS {
+        return refuse(because::bad_added_time());
+    }
+    tx.put(tables::Assignments, key2(&quiz.course_id, &quiz.assignment_id), &quiz);
+    let selected = Selected::read(&*tx.store, &access, request.selection.as_ref())?;
+    let mut examinees = Vec::new();
+    for student in &selected.students {
+        let Some(mut ended) = attempt::latest(&*tx.store, &quiz.assignment_id, &student.user_id)? else {
+            selected.skip(&*tx.store, student, |name| because::nothing_to_reopen(&name, &quiz.slug))?;
+            continue;
+        };
+        if attempt::is_in_progress(&ended) {
+            let ends_at_ms = time::ends_at(&*tx.store, &access.course, &quiz, &ended)?;
+            if !time::is_over(ends_at_ms, tx.now_ms()) {
+                selected.skip(&*tx.store, student, |name| because::attempt_still_open(&name, &quiz.slug))?;
+                continue;
+            }
+            ended = completion::complete(tx, &access.course, &quiz, ended, ends_at_ms)?;
+        }
+        let sees_results = results::are_scores_shown(&tx.view(), &access.course, &quiz, &student.user_id)?;
+        continue_attempt(tx, &access, &quiz, ended, request.seconds)?;
+        examinees.push(v1::Examinee { sees_results, ..examinee(&tx.view(), &access, &quiz, student)? });
+    }
+    if examinees.is_empty() {
+        return refuse(because::no_attempts_to_reopen(&quiz.slug));
+    }
+    let names = names(&*tx.store, &examinees)?;
+    let change = match request.seconds {
+        0 => trail::attempts_reopened(&names),
+        seconds => trail::attempts_reopened_for(&seconds, &names),
+    };
+    write_audit(tx, &access, &quiz, &examinees, ("quiz.reopen", &change), &reason);
+    Ok(v1::ReopenQuizAttemptsResponse { examinees, now_ms: tx.now_ms() })
+}
+
+/// Starts a new attempt that continues a finished attempt. If `seconds` is 0, the student gets the time that was left
+/// when the earlier attempt ended.
+fn continue_attempt(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    quiz: &AssignmentRecord,
+    ended: QuizAttemptRecord,
+    seconds: u32,
+) -> Result<()> {
+    let (store, user_id, now_ms) = (&*tx.store, &ended.user_id, tx.now_ms());
+    let username = lookup::person(store, user_id)?.username;
+    if ended.attempt as usize >= limits::QUIZ_ATTEMPTS {
+        return refuse(because::too_many_attempts_to_reopen(&username, &limits::QUIZ_ATTEMPTS));
+    }
+    let ended_ms = ended.completed_at_ms.unwrap_or(now_ms);
+    let duration_ms = match seconds {
+        0 => time::ends_at(store, &access.course, quiz, &ended)?.map(|end_ms| end_ms - ended_ms),
+        seconds => Some(i64::from(seconds) * 1000),
+    };
+    if duration_ms.is_some_and(|duration_ms| duration_ms <= 0) {
+        return refuse(because::no_time_was_left(&username));
+    }
+    let submission = store.record(tables::Submissions, &key3(&quiz.assignment_id, user_id, ended.attempt))?;
+    // An attempt that was left open can count as submitted before it ended.
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    let submitted_ms = submission.as_ref().filter(|_| has_causes).map_or(ended_ms, |it| it.submitted_at_ms);
+    let due_at_ms = submission.and_then(|it| it.eased.map_or(it.due_at_ms, |eased| eased.due_at_ms));
+    let continuation = ContinuationRecord {
+        reopened_at_ms: now_ms,
+        duration_ms,
+        extra_seconds: extension::in_effect(store, quiz, user_id)?.extra_seconds,
+        overdue_ms: due_at_ms.map(|due_ms| submitted_ms - due_ms),
+    };
+    let unscored = |question: &AttemptQuestionRecord| AttemptQuestionRecord {
+        score: 0,
+        right: false,
+        dropped: false,
+        written: false,
+        waits: false,
+        ..question.clone()
+    };
+    let next = QuizAttemptRecord {
+        attempt: ended.attempt + 1,
+        state: QuizAttemptState::InProgress.into(),
+        started_at_ms: now_ms,
+        completed_at_ms: None,
+        timed_out: false,
+        score: 0,
+        questions: ended.questions.iter().map(unscored).collect(),
+        added_seconds: 0,
+        continuation: Some(continuation),
+        continuations: ended.continuations + 1,
+        ..ended.clone()
+    };
+    attempt_record::put(tx, &QuizAttemptRecord { reopened: true, ..ended });
+    attempt_record::put(tx, &next);
+    tx.put_raw(tables::OpenQuizAttempts, attempt::open_attempt_key(&next), next.attempt.to_be_bytes().to_vec());
+    exams::begin(tx, &next);
+    closing::schedule_close(tx, &access.course, quiz, &next)?;
+    attempt_record::notify(tx, &next);
+    Ok(())
+}
+
+/// The students whose quiz attempts are to get more time or be reopened.
+struct Selected {
+    students: Vec<EnrollmentRecord>,
+    /// Whether the request lists the students by name.
+    is_named: bool,
+}
+
+impl Selected {
+    fn read(store: &dyn Store, access: &CourseAccess, selection: Option<&ExamineeSelection>) -> Result<Self> {
+        let Some(ExamineeSelection { users, section, everyone }) = selection else {
+            return refuse(because::select_examinees());
+        };
+        if [!users.is_empty(), !section.is_empty(), *everyone].into_iter().filter(|is_set| *is_set).count() != 1 {
+            return refuse(because::select_examinees());
+        }
+        if users.len() > limits::MAX_PAGE_ROWS {
+            return refuse(because::name_some_students(&limits::MAX_PAGE_ROWS));
+        }
+        let course_id = &access.course.course_id;
+        let mut students: Vec<EnrollmentRecord> = Vec::new();
+        for name in users {
+            let user_id = enrollment::require_student(store, access, name)?.user_id;
+            if students.iter().all(|student| student.user_id != user_id) {
+                students.extend(enrollment::find(store, course_id, &user_id)?);
+            }
+        }
+        if users.is_empty() {
+            let section_id = sections::resolve_optional(store, &access.course, section)?;
+            students = enrollment::of_course(store, course_id)?;
+            students.retain(|it| {
+                enrollment::is_current_student(it)
+                    && access.sees(it)
+                    && section_id.as_ref().is_none_or(|id| sections::contains(it, id))
+            });
+        }
+        Ok(Self { students, is_named: !users.is_empty() })
+    }
+
+    /// Handles a student to whom the command doesn't apply. If the request lists students by name, fails with the error
+    /// from `why`. Otherwise returns `Ok`, so that the student can be skipped.
+    fn skip(&self, store: &dyn Store, student: &EnrollmentRecord, why: impl FnOnce(String) -> Refusal) -> Result<()> {
+        if self.is_named { refuse(why(lookup::person(store, &student.user_id)?.username)) } else { Ok(()) }
+    }
+}
+
+fn examinee(
+    view: &View<'_>,
+    access: &CourseAccess,
+    quiz: &AssignmentRecord,
+    student: &EnrollmentRecord,
+) -> Result<v1::Examinee> {
+    let (store, user_id) = (view.store, &student.user_id);
+    let mut shown = v1::Examinee {
+        student: Some(lookup::person(store, user_id)?),
+        sections: sections::names(store, &student.course_id, sections::ids(student))?,
+        ..v1::Examinee::default()
+    };
+    let Some(latest) = attempt::latest(store, &quiz.assignment_id, user_id)? else {
+        let is_excused = extension::in_effect(store, quiz, user_id)?.excused;
+        shown.set_state(if is_excused { ExamineeState::Excused } else { ExamineeState::NotStarted });
+        return Ok(shown);
+    };
+    if attempt::is_in_progress(&latest) {
+        shown.set_state(ExamineeState::InProgress);
+        shown.ends_at_ms = time::ends_at(store, &access.course, quiz, &latest)?;
+    } else {
+        shown.set_state(if latest.timed_out { ExamineeState::TimedOut } else { ExamineeState::Submitted });
+        shown.ends_at_ms = latest.completed_at_ms;
+        shown.sees_results = results::are_scores_shown(view, &access.course, quiz, user_id)?;
+    }
+    let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+    Ok(v1::Examinee {
+        attempt: latest.attempt,
+        started_at_ms: Some(latest.started_at_ms),
+        questions_answered: count(latest.questions.iter().filter(|it| score::is_answered(it.answer.as_ref())).count()),
+        questions_total: count(latest.questions.len()),
+        last_saved_at_ms: latest.questions.iter().filter_map(|question| question.saved_at_ms).max(),
+        added_seconds: latest.added_seconds,
+        reopened: latest.continuation.is_some(),
+        ..shown
+    })
+}
+
+fn names(store: &dyn Store, examinees: &[v1::Examinee]) -> Result<Words> {
+    let ids: Vec<&String> = examinees.iter().filter_map(|it| it.student.as_ref()).map(|it| &it.user_id).collect();
+    grade::names_for_audit(store, ids.into_iter())
+}
+
+/// Writes a single audit entry for all affected students. If there is only one student, the entry's subject includes
+/// the username.
+fn write_audit(
+    tx: &mut Tx<'_, '_>,
+    access: &CourseAccess,
+    quiz: &AssignmentRecord,
+    examinees: &[v1::Examinee],
+    (action, change): (&str, &Words),
+    reason: &str,
+) {
+    let subject = match examinees {
+        [v1::Examinee { student: Some(only), .. }] => format!("{}/{} {}", access.course.slug, quiz.slug, only.username),
+        _ => format!("{}/{}", access.course.slug, quiz.slug),
+    };
+    let course_id = &*quiz.course_id;
+    audit::write(
+        tx,
+        audit::Entry { course_id, action, subject: &subject, before: &"", after: change, reason: &reason },
+    );
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,181 @@
+use lectern_proto::internal::v1::{AuditRecord, QuizAttemptRecord, command::Body};
+use lectern_proto::{
+    POINT,
+    v1::{ItemContent, change_grades_request::What},
+};
+
+use crate::records::assignment_counts;
+use crate::records::quizzes::regrade::translate_position;
+use crate::requests::grading::audit;
+use crate::requests::quizzes::fixture::{Exam, TestResult, chosen, item};
+use crate::store::tables::Table;
+
+use super::*;
+
+fn regrade(
+    exam: &mut Exam,
+    who: &str,
+    item: u32,
+    rule: RegradeRule,
+    options: &[u32],
+) -> TestResult<v1::RegradeItemResponse> {
+    let regrade = ItemRegrade { item, rule: rule.into(), options: options.to_vec(), ..ItemRegrade::default() };
+    let request = v1::RegradeItemRequest {
+        course: "cs101".into(),
+        assignment: "q1".into(),
+        regrade: Some(regrade),
+        reason: "the question could be read in two ways".into(),
+        lower: true,
+    };
+    exam.class.world.run(who, Body::RegradeItem(request))
+}
+
+/// Returns an exam with two submitted attempts. On question 1, Ada chose option 1 (wrong) and Bob chose option 2
+/// (correct). Both answered question 2 correctly.
+fn exam() -> Exam {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[1]), chosen(&[1, 3])]);
+    exam.take("bob", &[chosen(&[2]), chosen(&[1, 3])]);
+    exam
+}
+
+fn scores(exam: &Exam) -> [i64; 2] {
+    [&exam.class.ada, &exam.class.bob].map(|user| exam.grade(user).unwrap().entered_score / POINT)
+}
+
+#[test]
+fn regrade_rules_can_be_applied_and_reverted() {
+    let mut exam = exam();
+    assert_eq!(scores(&exam), [2, 4]);
+    for (rule, options, changed, after) in [
+        (RegradeRule::AlsoRight, &[1_u32][..], 1, [4, 4]),
+        (RegradeRule::FullPoints, &[], 0, [4, 4]),
+        (RegradeRule::None, &[], 1, [2, 4]),
+        // With the question dropped, both students scored 2 of the remaining 8 points. That scales to 2.5 out of 10.
+        (RegradeRule::Drop, &[], 2, [2, 2]),
+        (RegradeRule::None, &[], 2, [2, 4]),
+    ] {
+        assert_eq!(regrade(&mut exam, "ines", 1, rule, options).unwrap().changed, changed, "{rule:?}");
+        assert_eq!(scores(&exam), after, "{rule:?}");
+    }
+}
+
+#[test]
+fn regrade_applies_to_same_option_in_every_question_version() {
+    let mut exam = exam();
+    let mut content = item(ItemKind::Choice);
+    content.options.swap(0, 1);
+    let request = v1::UpdateItemRequest { course: "cs101".into(), number: 1, version: 1, content: Some(content) };
+    exam.class.world.run::<v1::UpdateItemResponse>("tom", Body::UpdateItem(request)).unwrap();
+    assert_eq!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[2]).unwrap().changed, 1);
+    assert_eq!(scores(&exam), [4, 4], "the regrade follows the reordered option");
+}
+
+#[test]
+fn options_are_matched_by_text_then_by_position() {
+    let version = |texts: [&str; 3]| {
+        let option = |text: &str| v1::ItemOption { text: text.into(), ..v1::ItemOption::default() };
+        ItemContent { options: texts.map(option).into(), ..ItemContent::default() }
+    };
+    let (first, second) = (version(["Rome", "Pariss", "Oslo"]), version(["Oslo", "Paris", "Bern"]));
+    let positions: Vec<_> = (0..=4).map(|position| translate_position(&first, &second, position)).collect();
+    assert_eq!(positions, [None, Some(3), Some(2), None, None]);
+}
+
+#[test]
+fn regrade_applies_to_attempt_in_progress() {
+    let mut exam = Exam::new();
+    exam.start("ada").unwrap();
+    exam.save("ada", (1, 1), chosen(&[1]), 0).unwrap();
+    assert_eq!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().changed, 0);
+    assert_eq!(exam.finish("ada", 1).unwrap().score, Some(2 * POINT));
+}
+
+/// A regrade doesn't change curved grades. If the curve is undone afterwards, the grades become the regraded scores.
+#[test]
+fn curved_grades_are_flagged_for_review_after_regrade() {
+    let mut exam = exam();
+    let waiting = |exam: &Exam| assignment_counts::of(&exam.class.world.store, &exam.id).unwrap().needs_grading;
+    let curve = exam.class.curve("q1", 1);
+    assert_eq!((scores(&exam), waiting(&exam)), ([3, 5], 0));
+    regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
+    assert_eq!((scores(&exam), waiting(&exam)), ([3, 5], 1), "ada's curved grade is flagged for review");
+    exam.class.change_grades("q1", What::Undo(curve));
+    assert_eq!((scores(&exam), waiting(&exam)), ([4, 4], 0));
+}
+
+#[test]
+fn regrade_and_changed_scores_are_audited() {
+    let mut exam = exam();
+    regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
+    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
+    let entries = exam.class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    assert_eq!((entries[0].action.as_str(), entries[0].after.as_str()), ("quiz.scores", "ada attempt 1: 2 to 4"));
+    assert_eq!(entries[0].reason, "ines regraded question 1: the question could be read in two ways");
+    assert_eq!((entries[1].action.as_str(), entries[1].after.as_str()), ("quiz.regrade", "option 1 is also right"));
+}
+
+#[test]
+fn erased_admin_is_removed_from_regrade_audit() {
+    let mut exam = exam();
+    exam.class.world.person("zora", v1::AccountRights::default());
+    let set_admin = |exam: &mut Exam, admin| {
+        let rights = Some(v1::AccountRights { admin, ..v1::AccountRights::default() });
+        let request = v1::UpdateUserRequest { user: "zora".into(), rights, ..v1::UpdateUserRequest::default() };
+        exam.class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(request)).unwrap();
+    };
+    set_admin(&mut exam, true);
+    regrade(&mut exam, "zora", 1, RegradeRule::AlsoRight, &[1]).unwrap();
+    set_admin(&mut exam, false);
+    let request = v1::EraseUserRequest { user: "zora".into(), reason: "has left".into(), with_work: false };
+    exam.class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+    exam.advance_time(0);
+    let trail: Vec<(_, AuditRecord)> =
+        exam.class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();
+    assert!(
+        trail
+            .iter()
+            .any(|(_, entry)| crate::rules::audit::render(entry.clone()).reason.contains("regraded question 1"))
+    );
+    assert!(!format!("{trail:?}").contains("zora"), "{trail:?}");
+}
+
+#[test]
+fn rejects_invalid_or_unauthorized_regrades() {
+    let mut exam = exam();
+    assert_eq!(regrade(&mut exam, "tom", 1, RegradeRule::Drop, &[]), Err("WRONG_ROLE".into()));
+    for (item, rule, options, reason) in [
+        (9, RegradeRule::Drop, &[][..], "NOT_FOUND"),
+        (1, RegradeRule::Unspecified, &[], "INVALID_ARGUMENT"),
+        (1, RegradeRule::AlsoRight, &[], "INVALID_ARGUMENT"),
+        (1, RegradeRule::AlsoRight, &[7], "INVALID_ARGUMENT"),
+        (3, RegradeRule::AlsoRight, &[1], "INVALID_ARGUMENT"),
+        (5, RegradeRule::AlsoRight, &[1], "INVALID_ARGUMENT"),
+        (1, RegradeRule::Drop, &[1], "INVALID_ARGUMENT"),
+    ] {
+        assert_eq!(regrade(&mut exam, "ines", item, rule, options), Err(reason.into()), "{item} {rule:?}");
+    }
+    assert_eq!(scores(&exam), [2, 4]);
+}
+
+#[test]
+fn large_regrade_continues_in_scheduled_batches() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[1])]);
+    let ada = exam.class.ada.clone();
+    let taken = exam.stored(&ada, 1);
+    let (course_id, id) = (exam.class.course_id.clone(), exam.id.clone());
+    let mut last = String::new();
+    for number in 0..BATCH_SIZE {
+        last = exam.class.world.person(&format!("s{number}"), v1::AccountRights::default());
+        exam.class.world.enroll(&course_id, &last, v1::EnrollmentType::Student);
+        let attempt = QuizAttemptRecord { user_id: last.clone(), ..taken.clone() };
+        exam.class.put(Table::QuizAttempts, crate::store::keys::key3(&id, &last, 1_u32), &attempt);
+        exam.class.submission(&id, &last, 1, false);
+    }
+    assert!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().more);
+    assert_eq!(exam.stored(&last, 1).score, 0, "the last attempt awaits the next batch");
+    exam.advance_time(1);
+    assert_eq!(exam.stored(&last, 1).score, 2 * POINT);
+    assert_eq!(exam.grade(&last).unwrap().entered_score, 2 * POINT);
+}

@@ -1,0 +1,76 @@
+use lectern_proto::POINT;
+use lectern_proto::v1::EnrollmentType;
+
+use super::*;
+use crate::requests::quizzes::fixture::{Exam, chosen, typed};
+
+fn statistics(exam: &Exam) -> v1::GetItemStatisticsResponse {
+    let request = v1::GetItemStatisticsRequest { course: "cs101".into(), assignment: "q1".into() };
+    exam.class.world.query("tom", |view| get_item_statistics(view, &request)).unwrap()
+}
+
+/// Choices are counted in the question's original option order.
+#[test]
+fn statistics_include_only_first_attempts() {
+    let mut exam = Exam::new();
+    let course_id = exam.class.course_id.clone();
+    let cyd = exam.class.world.person("cyd", v1::AccountRights::default());
+    exam.class.world.enroll(&course_id, &cyd, EnrollmentType::Student);
+    // Students who answer question 1 correctly also answer question 3 correctly.
+    exam.take("ada", &[chosen(&[2]), chosen(&[]), typed("3.14")]);
+    exam.take("bob", &[chosen(&[1]), chosen(&[]), typed("3")]);
+    exam.take("cyd", &[chosen(&[2]), chosen(&[]), typed("3.14")]);
+    exam.take("bob", &[chosen(&[2]), chosen(&[]), typed("3.14")]);
+    let stats = statistics(&exam);
+    assert_eq!((stats.attempts, stats.mean, stats.items.len()), (3, 26_667, 5), "(4 + 0 + 4) / 3");
+    let first = &stats.items[0];
+    assert_eq!((first.asked, first.answered, first.right), (3, 3, 2));
+    assert_eq!((&*first.chosen, first.discrimination), (&[1, 2, 0, 0][..], Some(10_000)));
+    let second = &stats.items[1];
+    assert_eq!((second.answered, second.right, second.discrimination), (0, 0, None), "nobody differs");
+    assert_eq!(stats.points_possible, 10 * POINT);
+}
+
+#[test]
+#[allow(clippy::cast_precision_loss, reason = "the test values are small")]
+fn discrimination_matches_point_biserial_formula() {
+    // Compare with the textbook formula, for x = 1 1 1 0 0 and y = 8 7 9 4 6.
+    let mut sums = CorrelationSums::default();
+    for (right, y) in [(true, 8), (true, 7), (true, 9), (false, 4), (false, 6)] {
+        sums.add(right, y * 1_000);
+    }
+    let mean = |values: &[f64]| values.iter().sum::<f64>() / values.len() as f64;
+    let all = [8.0, 7.0, 9.0, 4.0, 6.0];
+    let deviation = (all.iter().map(|y| (y - mean(&all)).powi(2)).sum::<f64>() / 5.0).sqrt();
+    let expected = (mean(&[8.0, 7.0, 9.0]) - mean(&[4.0, 6.0])) / deviation * (0.6_f64 * 0.4).sqrt();
+    let exact = sums.correlation().unwrap() as f64 / 10_000.0;
+    assert!((exact - expected).abs() < 0.000_2, "{exact} and {expected}");
+}
+
+#[test]
+fn students_cannot_read_statistics() {
+    let exam = Exam::new();
+    let request = v1::GetItemStatisticsRequest { course: "cs101".into(), assignment: "q1".into() };
+    assert_eq!(exam.class.world.query("ada", |view| get_item_statistics(view, &request)), Err("WRONG_ROLE".into()));
+}
+
+#[test]
+fn statistics_leave_out_former_students() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[2])]);
+    exam.take("bob", &[chosen(&[1])]);
+    let state = Some(v1::EnrollmentState::Deleted.into());
+    let request =
+        v1::UpdateEnrollmentRequest { course: "cs101".into(), user: "ada".into(), state, ..Default::default() };
+    let remove = lectern_proto::internal::v1::command::Body::UpdateEnrollment(request);
+    exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", remove).unwrap();
+    assert_eq!((statistics(&exam).attempts, statistics(&exam).items[0].right), (1, 0));
+    let request = v1::GetTopicMapRequest { course: "cs101".into() };
+    let topics = exam
+        .class
+        .world
+        .query("ines", |view| crate::requests::quizzes::practice::views::get_topic_map(view, &request))
+        .unwrap()
+        .topics;
+    assert!(topics.iter().all(|topic| topic.right == 0), "{topics:?}");
+}

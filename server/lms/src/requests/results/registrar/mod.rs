@@ -1,0 +1,106 @@
+//! Exports final grades as CSV for the registrar's student information system (SIS). Each row is one student,
+//! identified by their SIS id. Instructors only.
+
+use lectern_grading::contract;
+use lectern_proto::v1::{self, GradebookRow};
+
+use crate::access::actor::CourseAccess;
+use crate::access::context::View;
+use crate::records::recalculation;
+use crate::requests::results::gradebook::{Gradebook, final_cells, section_names, text_cell, to_csv};
+use crate::store::hex::from_hex;
+use crate::store::limits;
+use crate::store::paging::PageRequest;
+use crate::store::phrases::because;
+use crate::store::refusal::{Result, refuse};
+
+/// The maximum number of usernames listed in an error.
+const MAX_LISTED_STUDENTS: usize = 10;
+const HEADER: [&str; 6] = ["sis_user_id", "login_id", "full_name", "section", "final_score", "final_grade"];
+
+/// Returns the final grades, or `None` while grades are still being recalculated after a rule change.
+pub fn settled_final_grades(
+    view: &View<'_>,
+    request: &v1::GetFinalGradesRequest,
+) -> Result<Option<v1::GetFinalGradesResponse>> {
+    let access = CourseAccess::open(view.store, view.actor, &request.course)?;
+    access.require_instructor()?;
+    if recalculation::is_pending(view.store, &access.course.course_id, view.now_ms)? {
+        return Ok(None);
+    }
+    get_final_grades(view, request).map(Some)
+}
+
+/// Returns the final grades as CSV.
+///
+/// Fails if anonymous grading hides any scores from the caller. Also fails if a student has no SIS id, unless
+/// `without_others` is set. With that option, such students are left out. Also fails if a grade cannot be calculated.
+pub fn get_final_grades(view: &View<'_>, request: &v1::GetFinalGradesRequest) -> Result<v1::GetFinalGradesResponse> {
+    CourseAccess::open(view.store, view.actor, &request.course)?.require_instructor()?;
+    let mut sheet = Gradebook::open(view, &request.course)?;
+    sheet.require_no_anonymous_scores()?;
+    let mut rows = vec![HEADER.map(String::from).to_vec()];
+    let (mut missing_sis_id, mut not_calculable, mut after) = (Vec::new(), Vec::new(), None);
+    loop {
+        let (page, next) = sheet.page(&PageRequest { after, rows: limits::MAX_PAGE_ROWS })?;
+        for row in page {
+            if row.sis_user_id.is_empty() {
+                missing_sis_id.push(row.student.unwrap_or_default().username);
+            } else if row.total.as_ref().is_some_and(contract::is_not_calculable) {
+                not_calculable.push(row.student.unwrap_or_default().username);
+            } else {
+                rows.push(to_row(row));
+            }
+        }
+        after = from_hex(&next).filter(|key| !key.is_empty());
+        if after.is_none() {
+            break;
+        }
+    }
+    if !missing_sis_id.is_empty() && !request.without_others {
+        return refuse_missing_sis_ids(&missing_sis_id);
+    }
+    if !not_calculable.is_empty() {
+        return refuse(because::grades_not_calculable(&list_usernames(&not_calculable)));
+    }
+    let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
+    Ok(v1::GetFinalGradesResponse {
+        csv: to_csv(&rows),
+        students: count(rows.len() - 1),
+        others: count(missing_sis_id.len()),
+    })
+}
+
+fn list_usernames(usernames: &[String]) -> String {
+    let named = usernames.iter().take(MAX_LISTED_STUDENTS).map(String::as_str).collect::<Vec<_>>().join(", ");
+    let more = if usernames.len() > MAX_LISTED_STUDENTS { ", …" } else { "" };
+    format!("{named}{more}")
+}
+
+fn refuse_missing_sis_ids(usernames: &[String]) -> Result<v1::GetFinalGradesResponse> {
+    let refusal = because::students_without_sis_id(&usernames.len(), &list_usernames(usernames));
+    Err(refusal.with("students", usernames.len()).into())
+}
+
+fn to_row(row: GradebookRow) -> Vec<String> {
+    let student = row.student.clone().unwrap_or_default();
+    let mut cells: Vec<String> =
+        [&row.sis_user_id, &student.username, &student.name, &section_names(&row)].map(|cell| text_cell(cell)).into();
+    cells.extend(final_cells(&row.total.unwrap_or_default()));
+    cells
+}
+
+impl Gradebook<'_> {
+    /// Fails if anonymous grading hides any scores, because the totals would be wrong without them.
+    fn require_no_anonymous_scores(&self) -> Result<()> {
+        let hidden = self.anonymous_slugs()?;
+        if hidden.is_empty() {
+            return Ok(());
+        }
+        let hidden = hidden.join(", ");
+        refuse(because::anonymous_totals(&hidden))
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,92 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::UserRecord;
+use lectern_proto::internal::v1::command::Body;
+
+use super::*;
+use crate::fixture::Class;
+use crate::store::StoreExt;
+use crate::store::keys::key1;
+use crate::store::tables::Table;
+
+fn export(class: &Class, username: &str, without_others: bool) -> std::result::Result<(String, u32), String> {
+    let request = v1::GetFinalGradesRequest { course: "cs101".into(), without_others };
+    let response = class.world.query(username, |view| get_final_grades(view, &request))?;
+    Ok((String::from_utf8(response.csv).unwrap(), response.others))
+}
+
+/// The export fails if a student has no SIS id, unless the request asks to omit such students.
+#[test]
+fn exports_final_grades_by_sis_id() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    let grade = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        score: 9 * POINT,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    let set = v1::SetFinalGradeRequest {
+        course: "cs101".into(),
+        user: "bob".into(),
+        percent: Some(7_750),
+        ..Default::default()
+    };
+    class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
+    let all = "sis_user_id,login_id,full_name,section,final_score,final_grade\n\
+               sis-ada,ada,Name of ada,,90.00,\nsis-bob,bob,Name of bob,,77.50,\n";
+    assert_eq!(export(&class, "ines", false).unwrap(), (all.into(), 0));
+    for (who, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
+        assert_eq!(export(&class, who, false).unwrap_err(), reason);
+    }
+    let key = key1(&class.bob);
+    let mut bob: UserRecord = class.world.store.record(Table::Users, &key).unwrap().unwrap();
+    bob.user.as_mut().unwrap().sis_user_id.clear();
+    class.put(Table::Users, key, &bob);
+    assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
+    let (csv, others) = export(&class, "ines", true).unwrap();
+    assert!(!csv.contains("bob") && csv.contains("sis-ada") && others == 1);
+}
+
+#[test]
+fn export_is_refused_while_anonymous_grades_are_unposted() {
+    let mut class = Class::new();
+    class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
+    class.submit("ada", "blind", "my work", "").unwrap();
+    assert!(export(&class, "ines", false).is_ok(), "the submission is treated as ungraded work");
+    let (course, assignment) = ("cs101".to_owned(), "blind".to_owned());
+    let list =
+        v1::ListSubmissionsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
+    let listed = class
+        .world
+        .query("tom", |view| crate::requests::coursework::attempts::list_submissions(view, &list))
+        .unwrap()
+        .submissions;
+    let grade = v1::SetGradeRequest {
+        course,
+        assignment,
+        user: listed[0].submitter.clone().unwrap().username,
+        score: 9 * POINT,
+        attempt: 1,
+        ..Default::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
+}
+
+#[test]
+fn export_is_refused_until_every_grade_is_known() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    let columns = vec![v1::CalculatedColumn { name: "score".into(), formula: "1 / hw1".into() }];
+    class.set_policy(v1::GradingPolicy { columns, ..Default::default() }).unwrap();
+    for (user, label, percent) in [("ada", "I", None), ("bob", "", Some(5_000))] {
+        assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
+        let (course, user, label) = ("cs101".into(), user.into(), label.into());
+        let set = v1::SetFinalGradeRequest { course, user, label, percent, ..Default::default() };
+        class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
+    }
+    let (csv, _) = export(&class, "ines", false).unwrap();
+    assert!(csv.ends_with("Name of ada,,,I\nsis-bob,bob,Name of bob,,50.00,\n"), "{csv}");
+}

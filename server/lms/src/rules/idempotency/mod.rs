@@ -1,0 +1,135 @@
+//! Makes commands take effect exactly once.
+//!
+//! A command's outcome is stored under its user and idempotency key, in the same batch as its changes. Long texts are
+//! left out, because a retry carries them again (`recorded_texts/`).
+
+use lectern_proto::internal::v1::{Command, IdempotencyRecord, Outcome, OutcomeRoundRecord, outcome};
+use prost::Message;
+
+use crate::access::actor::Actor;
+use crate::access::context::{Context, Event};
+use crate::rules::recorded_texts;
+use crate::store::keys::{key2, key3};
+use crate::store::limits::{IDEMPOTENCY_KEY_CHARS, IDEMPOTENCY_MS};
+use crate::store::overlay::Overlay;
+use crate::store::phrases::because;
+use crate::store::refusal::{self, refuse};
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, levels};
+
+/// The number of log entries between two sweeps for expired records.
+const SWEEP_EVERY: u64 = 64;
+/// The number of records that one sweep scans. This is several times as many records as are created between two sweeps.
+const SWEEP_BATCH: usize = 256;
+/// The key of the only record in [`Table::OutcomeRounds`].
+const ROUND_KEY: &[u8] = b"round";
+
+/// Returns the outcome of an earlier command with this user and idempotency key, if any. Refuses the command if the key
+/// was used for a different request.
+pub fn recorded(store: &dyn Store, actor: &Actor, command: &Command) -> refusal::Result<Option<Outcome>> {
+    let key = &command.idempotency_key;
+    if key.is_empty() || actor.user_id().is_empty() {
+        return Ok(None);
+    }
+    if key.chars().count() > IDEMPOTENCY_KEY_CHARS {
+        return refuse(because::idempotency_key_too_long(&IDEMPOTENCY_KEY_CHARS));
+    }
+    let record = store.record(tables::Idempotency, &key2(actor.user_id(), key))?;
+    match record {
+        None => Ok(None),
+        Some(record) if record.request_hash != command.request_hash => refuse(because::key_reused()),
+        Some(record) => {
+            let outcome = Outcome::decode(&*record.outcome)
+                .map_err(|problem| StoreError::Damaged { table: Table::Idempotency, problem: problem.to_string() })?;
+            match &command.body {
+                Some(body) => Ok(Some(recorded_texts::restore_outcome(store, body, outcome)?)),
+                None => Ok(Some(outcome)),
+            }
+        }
+    }
+}
+
+/// Stores a command's outcome under its idempotency key. If `short_response` is given, it is stored instead of the full
+/// response.
+///
+/// Also deletes expired records, every `SWEEP_EVERY` log entries.
+pub fn record(
+    store: &mut Overlay<'_>,
+    context: &Context,
+    actor: &Actor,
+    command: &Command,
+    outcome: &Outcome,
+    short_response: Option<Vec<u8>>,
+    events: &[Event],
+) -> Result<(), StoreError> {
+    let key = &command.idempotency_key;
+    if key.is_empty() || actor.user_id().is_empty() {
+        return Ok(());
+    }
+    let outcome = match short_response {
+        Some(response) => {
+            Outcome { result: Some(outcome::Result::Response(response)), rows: Vec::new() }.encode_to_vec()
+        }
+        None => outcome.encode_to_vec(),
+    };
+    let mut course_ids = events.iter().map(|event| &event.course_id);
+    let course_id = course_ids.find(|id| !id.is_empty()).filter(|_| context.feature_level >= levels::COMPLETE_DELETION);
+    let record = IdempotencyRecord {
+        course_id: course_id.cloned().unwrap_or_default(),
+        request_hash: command.request_hash.clone(),
+        index: context.index,
+        at_ms: context.now_ms,
+        outcome,
+    };
+    store.put(tables::Idempotency, key2(actor.user_id(), key), encode(&record));
+    if levels::is_below_floor(context.feature_level) {
+        // The first release also indexed records by time, but only until a new cluster's feature level had been raised.
+        store.put(tables::IdempotencyByTime, key3(context.now_ms, actor.user_id(), key), Vec::new());
+    }
+    // Scanning costs more than deleting, so only sweep occasionally.
+    if context.index.is_multiple_of(SWEEP_EVERY) {
+        delete_expired(store, context.now_ms)?;
+    }
+    Ok(())
+}
+
+/// Scans the next batch of records and deletes those older than [`IDEMPOTENCY_MS`].
+///
+/// A round scans the table from the first key to the last. Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.
+/// Scanning each record a few times is cheaper than maintaining an index by time.
+pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreError> {
+    // Match the first release, which only ran rounds once the cluster had reached the `FLOOR` feature level.
+    if levels::is_below_floor(store.feature_level()?) {
+        return Ok(());
+    }
+    let round = store.record(tables::OutcomeRounds, ROUND_KEY)?;
+    let mut round =
+        round.unwrap_or_else(|| OutcomeRoundRecord { listed_until_ms: now_ms, ..OutcomeRoundRecord::default() });
+    let is_between_rounds = round.after.is_empty();
+    if is_between_rounds && now_ms < round.next_at_ms {
+        return Ok(());
+    }
+    let after = (!is_between_rounds).then_some(&*round.after);
+    let rows = store.prefix(tables::Idempotency, &[], after, Order::Ascending, SWEEP_BATCH)?;
+    if rows.len() < SWEEP_BATCH {
+        round.after.clear();
+        round.next_at_ms = now_ms + IDEMPOTENCY_MS / 2;
+    } else if let Some((last, _)) = rows.last() {
+        round.after.clone_from(last);
+    }
+    for (key, record) in rows {
+        let IdempotencyRecord { at_ms, .. } = decode(Table::Idempotency, &record)?;
+        if at_ms >= now_ms - IDEMPOTENCY_MS {
+            continue;
+        }
+        if at_ms <= round.listed_until_ms {
+            store.delete(tables::IdempotencyByTime, key2(at_ms, &*key));
+        }
+        store.delete(tables::Idempotency, key);
+    }
+    store.put(tables::OutcomeRounds, ROUND_KEY.to_vec(), encode(&round));
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,190 @@
+//! The missing-work policy, which automatically scores work that wasn't submitted by its due date.
+//!
+//! An assignment's students are checked at the earliest time when work can be missing (`deadline_sweep.rs`). A student
+//! gets the policy's score if their own due date has passed, they have no grade, and they aren't excused. Students with
+//! a later date (from an extension, an outage or a longer grace period) are checked again at that date. Students who
+//! were not enrolled on the due date get no score.
+//!
+//! `settle/` gives the score, and removes it if the work is submitted or turns out not to be missing. A score that a
+//! person has set in the meantime is kept.
+
+use lectern_grading::points;
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, Words};
+
+use crate::access::context::{Tx, View};
+use crate::access::enrollment;
+use crate::records::dates::{self, EffectiveDates};
+use crate::records::quizzes::attempt;
+use crate::records::{absence, anonymous, assignment, grade, missed_work, policy, submission, team};
+use crate::rules::{audit, deadline_sweep};
+use crate::store::keys::key1;
+use crate::store::phrases::trail;
+use crate::store::refusal::Result;
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+
+/// How often to recheck students who are still taking a quiz.
+const QUIZ_RECHECK_MS: i64 = 60_000;
+
+/// Schedules a sweep for the moment when work with this due date becomes late, if the course has a missing-work policy.
+pub(crate) fn schedule_sweep(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    due_at_ms: Option<i64>,
+) -> StoreResult<()> {
+    let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
+    if let (Some(due), Some(_)) = (due_at_ms, policy.missing_percent) {
+        let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?;
+        let grace_ms = i64::from(course.unwrap_or_default().grace_seconds) * 1000;
+        deadline_sweep::sweep_at(tx, assignment, due.saturating_add(grace_ms + 1));
+    }
+    Ok(())
+}
+
+/// Schedules a sweep for every published assignment in a course. Called when the policy changes.
+pub(crate) fn schedule_all_sweeps(tx: &mut Tx<'_, '_>, course_id: &str) -> Result<()> {
+    for assignment in assignment::published_assignments(&*tx.store, course_id)? {
+        let due = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms);
+        schedule_sweep(tx, &assignment, due)?;
+    }
+    Ok(())
+}
+
+/// The decision about a student whose work may be missing.
+pub(crate) enum Verdict {
+    /// No score is needed: the work is never due, or was due before the student joined.
+    NotMissing,
+    /// Check the student again at this time.
+    RecheckAt(i64),
+    /// The work is missing and gets the policy's score.
+    Missing,
+}
+
+/// Decides whether work is missing. The student must have no attempt, grade or excuse.
+pub(crate) fn classify(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<Verdict> {
+    let settings = assignment.settings.as_ref().filter(|settings| dates::takes_submissions(settings));
+    let Some(settings) = settings else { return Ok(Verdict::NotMissing) };
+    let dates = dates::effective(view.store, course, assignment, user_id)?;
+    let Some(due) = dates.due_at_ms else { return Ok(Verdict::NotMissing) };
+    if !dates.is_missing(settings, view.now_ms) {
+        return Ok(Verdict::RecheckAt(due.saturating_add(dates.grace_ms + 1)));
+    }
+    if was_away_when_due(view.store, assignment, &dates, user_id)? {
+        return Ok(Verdict::NotMissing);
+    }
+    // A quiz attempt in progress will be submitted when it ends.
+    if attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)? {
+        return Ok(Verdict::RecheckAt(next_quiz_recheck(view.now_ms)));
+    }
+    // If an upload is in progress, wait until it expires before deciding.
+    let mut until = None;
+    for member in team::member_ids(view.store, &assignment.assignment_id, user_id)? {
+        for pledge in submission::open_pledges(view, &assignment.assignment_id, &member)? {
+            until = until.max(Some(dates::after_outages(view.store, pledge.expires_at_ms)? + 1));
+        }
+    }
+    Ok(until.map_or(Verdict::Missing, Verdict::RecheckAt))
+}
+
+/// Returns true if the student was not enrolled when the work became overdue, or when their team submitted it.
+fn was_away_when_due(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    dates: &EffectiveDates,
+    user_id: &str,
+) -> StoreResult<bool> {
+    let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    Ok(overdue_at_ms(store, assignment, dates)?.is_some_and(|at_ms| absence::was_away(&enrollment, at_ms))
+        || missed_work::team_submitted_without(store, assignment, &enrollment)?)
+}
+
+/// Returns true if a student who has a score for missing work must lose it, because the due date has moved to a time
+/// when they were not enrolled.
+pub(crate) fn is_moved_into_absence(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    dates: &EffectiveDates,
+    user_id: &str,
+) -> StoreResult<bool> {
+    let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
+    let is_away = overdue_at_ms(store, assignment, dates)?.is_some_and(|it| absence::was_surely_away(&enrollment, it));
+    Ok(is_away && levels::has_score_causes(store)?)
+}
+
+/// Returns when the work became overdue. Staff can publish work after its due date, and it is then overdue at once.
+fn overdue_at_ms(store: &dyn Store, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<Option<i64>> {
+    // Below feature level 11, moving the due date into the past counts like publishing.
+    let moved_at_ms = if levels::has_score_causes(store)? { None } else { assignment.due_moved_at_ms };
+    let set_at_ms = moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
+    Ok(dates.due_at_ms.map(|due| due.saturating_add(dates.grace_ms).max(set_at_ms)))
+}
+
+/// Returns the time at which to recheck students who are taking a quiz.
+///
+/// The time is rounded up so that these students share one sweep. With separate times, each student would trigger a
+/// sweep of the course, and each of those sweeps would again trigger one sweep per student.
+fn next_quiz_recheck(now_ms: i64) -> i64 {
+    (now_ms / QUIZ_RECHECK_MS + 1) * QUIZ_RECHECK_MS
+}
+
+/// Audits that these students got `score` for missing work.
+pub(crate) fn audit_scored(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    students: &[String],
+    score: i64,
+) -> Result<()> {
+    if !students.is_empty() {
+        let before = trail::no_grade_for(&students.len());
+        let after = trail::score_of(&points::format(score), &describe_students(&*tx.store, assignment, students)?);
+        write_audit(tx, course, assignment, (&before, &after), &trail::nothing_submitted_when_due());
+    }
+    Ok(())
+}
+
+/// Audits that these students' scores for missing work were removed.
+pub(crate) fn audit_removed(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    students: &[String],
+    reason: &Words,
+) -> Result<()> {
+    if !students.is_empty() {
+        let before = trail::for_missing_work(&describe_students(&*tx.store, assignment, students)?);
+        write_audit(tx, course, assignment, (&before, &trail::no_grade()), reason);
+    }
+    Ok(())
+}
+
+/// Lists the students for the audit trail. Under anonymous grading, only says how many students there are.
+fn describe_students(store: &dyn Store, assignment: &AssignmentRecord, students: &[String]) -> Result<Words> {
+    if anonymous::is_active(assignment) {
+        return Ok(trail::students(&students.len()));
+    }
+    grade::names_for_audit(store, students.iter())
+}
+
+/// Writes a single audit entry for all students in a batch.
+fn write_audit(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    (before, after): (&Words, &Words),
+    reason: &Words,
+) {
+    let subject = format!("{}/{}", course.slug, assignment.slug);
+    let (course_id, action) = (&*course.course_id, "grade.missing");
+    audit::write(
+        tx,
+        audit::Entry { course_id, action, subject: &subject, before: &before, after: &after, reason: &reason },
+    );
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,359 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, GradeRecord};
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::{self, AccountRights, EnrollmentType, GradingPolicy};
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+use crate::jobs;
+use crate::records::assignment_counts;
+use crate::records::gradebook_rows::Row;
+use crate::requests::grading::audit;
+use crate::rules::deadline_sweep::BATCH;
+use crate::store::Order;
+use crate::store::keys::key2;
+use crate::store::tables::Table;
+
+fn set_missing_policy(class: &mut Class, missing_percent: Option<u32>) {
+    class.set_policy(GradingPolicy { missing_percent, ..GradingPolicy::default() }).unwrap();
+}
+
+/// Advances time by `ms` and runs all jobs that become due, as the leader would.
+fn advance_time(class: &mut Class, ms: i64) {
+    class.world.now_ms += ms;
+    for _ in 0..20 {
+        if jobs::next_due(&class.world.store).unwrap().is_none_or(|due| due > class.world.now_ms) {
+            return;
+        }
+        class.world.run_with_key("", "", Body::Advance(Advance::default()));
+    }
+    panic!("the schedule never comes to rest");
+}
+
+fn grade(class: &Class, assignment_id: &str, user_id: &str) -> Option<GradeRecord> {
+    class.world.store.record(Table::Grades, &key2(assignment_id, user_id)).unwrap()
+}
+
+#[test]
+fn scores_missing_work_when_grace_period_ends() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    let (ada, bob) = (class.ada.clone(), class.bob.clone());
+    set_missing_policy(&mut class, Some(2_500));
+    class.submission(&hw1, &bob, 1, false);
+    advance_time(&mut class, HOUR_MS + 60_000);
+    assert_eq!(grade(&class, &hw1, &ada), None, "the grace period is not over");
+    advance_time(&mut class, 1);
+    let given = grade(&class, &hw1, &ada).unwrap();
+    assert_eq!((given.entered_score, given.automatic, given.posted), (25_000, true, false));
+    assert_eq!(grade(&class, &hw1, &bob), None, "bob has submitted");
+    let audited = |view: &crate::View<'_>| {
+        audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
+    };
+    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
+    assert_eq!((entry.action.as_str(), entry.after.as_str(), entry.actor), ("grade.missing", "2.5: ada", None));
+}
+
+#[test]
+fn skips_students_who_are_excused_or_have_extension() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
+    let (ada, bob) = (class.ada.clone(), class.bob.clone());
+    set_missing_policy(&mut class, Some(0));
+    let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 5 * HOUR_MS) };
+    class.set_override("hw1", "ada", v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() });
+    advance_time(&mut class, 2 * HOUR_MS);
+    assert_eq!(grade(&class, &hw1, &ada), None);
+    assert!(grade(&class, &hw1, &bob).unwrap().posted);
+    let excused = v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() };
+    class.set_override("hw1", "ada", excused);
+    advance_time(&mut class, 10 * HOUR_MS);
+    assert_eq!(grade(&class, &hw1, &ada), None, "excused work is never scored as missing");
+    class.set_override("hw1", "ada", v1::OverrideSettings::default());
+    advance_time(&mut class, 1);
+    assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 0, "the work is no longer excused");
+}
+
+/// Removing the policy removes its scores.
+#[test]
+fn new_policy_applies_to_work_that_is_already_missing() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    let ada = class.ada.clone();
+    advance_time(&mut class, 3 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    set_missing_policy(&mut class, None);
+    advance_time(&mut class, 1);
+    assert_eq!(grade(&class, &hw1, &ada), None);
+    set_missing_policy(&mut class, Some(10_000));
+    advance_time(&mut class, 1);
+    assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 10 * POINT);
+}
+
+#[test]
+fn late_work_replaces_automatic_score() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
+    let submit = v1::SubmitRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        text: "late".into(),
+        ..v1::SubmitRequest::default()
+    };
+    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(submit)).unwrap();
+    let request = |base_revision| v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        score: 6 * POINT,
+        attempt: 1,
+        base_revision,
+        ..v1::SetGradeRequest::default()
+    };
+    // The submission has removed the score.
+    let stale: std::result::Result<v1::SetGradeResponse, String> = class.world.run("tom", Body::SetGrade(request(1)));
+    assert_eq!(stale.unwrap_err(), "STALE_REVISION");
+    let done: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(request(0))).unwrap();
+    let grade = done.grade.unwrap();
+    assert_eq!((grade.score, grade.automatic), (6 * POINT, false));
+}
+
+#[test]
+fn each_student_in_large_course_is_scored_once() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    let course_id = class.course_id.clone();
+    for at in 0..2 * BATCH {
+        let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
+        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+    }
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
+    let given = class.world.store.prefix(Table::Grades, &key1(&hw1), None, Order::Ascending, 10_000).unwrap();
+    assert_eq!(given.len(), 2 * BATCH + 2);
+    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().graded as usize, given.len());
+}
+
+#[test]
+fn sweeps_once_a_minute_during_quiz() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    let course_id = class.course_id.clone();
+    for at in 0..2 * BATCH {
+        let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
+        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.put_raw(Table::OpenQuizAttempts, key2(&hw1, &user_id), 1_u32.to_be_bytes().into());
+    }
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 0);
+    // Simulate the leader, which proposes each `Advance` slightly after the previous one.
+    let (mut steps, until_ms) = (0, class.world.now_ms + HOUR_MS + 6 * 60_000);
+    while let Some(due) = jobs::next_due(&class.world.store).unwrap().filter(|due| *due < until_ms) {
+        class.world.now_ms = due.max(class.world.now_ms + 100);
+        class.world.run_with_key("", "", Body::Advance(Advance::default()));
+        steps += 1;
+    }
+    assert_eq!(steps, 3 * 5, "five sweeps of three batches each");
+}
+
+/// Returns the old value, new value and reason of the latest audit entry about missing work.
+fn last_audit_entry(class: &Class) -> [String; 3] {
+    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
+    let entries = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entry = entries.into_iter().find(|entry| entry.action == "grade.missing").unwrap();
+    [entry.before, entry.after, entry.reason]
+}
+
+/// Creates a class in which Ada and Bob missed `hw1` an hour ago and got 0 points. Also returns the assignment id.
+fn class_with_missing_work() -> (Class, String) {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
+    for user_id in [class.ada.clone(), class.bob.clone()] {
+        assert_eq!(grade(&class, &hw1, &user_id).unwrap().entered_score, 0);
+    }
+    (class, hw1)
+}
+
+fn due_in(class: &Class, ms: i64) -> v1::OverrideSettings {
+    let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + ms) };
+    v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() }
+}
+
+#[test]
+fn extension_removes_score_until_new_due_date() {
+    let (mut class, hw1) = class_with_missing_work();
+    let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
+    class.set_override("hw1", "ada", later);
+    advance_time(&mut class, 0);
+    assert_eq!(grade(&class, &hw1, &ada), None);
+    assert_eq!(Row::read(&class.world.store, &class.course_id, &ada).unwrap().cell(1).score, None);
+    assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().posted, 1);
+    assert!(grade(&class, &hw1, &bob).is_some(), "bob has no extension");
+    let [before, after, why] = last_audit_entry(&class);
+    assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
+    assert_eq!(why, "by the current dates it was not missing");
+    advance_time(&mut class, 2 * HOUR_MS);
+    let again = grade(&class, &hw1, &ada).unwrap();
+    assert_eq!((again.entered_score, again.revision), (0, 3), "the removed grade's revision is not reused");
+}
+
+#[test]
+fn excusing_or_postponing_removes_score() {
+    let (mut class, hw1) = class_with_missing_work();
+    class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
+    advance_time(&mut class, 0);
+    assert_eq!(grade(&class, &hw1, &class.ada), None);
+    assert!(grade(&class, &hw1, &class.bob).is_some(), "bob is not excused");
+    let due_at_ms = class.world.now_ms + HOUR_MS;
+    class.postpone("hw1", due_at_ms);
+    assert_eq!(grade(&class, &hw1, &class.bob), None);
+}
+
+#[test]
+fn extension_removes_score_set_by_bulk_rule() {
+    let by_hand = {
+        let mut class = Class::new();
+        let hw1 = class.assignment("hw1", 10, |_| {});
+        advance_time(&mut class, 2 * HOUR_MS);
+        (class, hw1)
+    };
+    for ((mut class, hw1), how) in [(class_with_missing_work(), How::Add(POINT)), (by_hand, How::Missing(POINT))] {
+        class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(how), ..v1::GradeRule::default() }));
+        assert_eq!(grade(&class, &hw1, &class.ada).unwrap().entered_score, POINT);
+        let later = due_in(&class, HOUR_MS);
+        class.set_override("hw1", "ada", later);
+        advance_time(&mut class, 0);
+        assert_eq!(grade(&class, &hw1, &class.ada), None, "{how:?}");
+        assert!(grade(&class, &hw1, &class.bob).is_some(), "{how:?}");
+    }
+}
+
+/// Covers two ways to join a section that has a later due date: being moved there, and re-enrolling there.
+#[test]
+fn score_is_removed_on_joining_section_with_later_due_date() {
+    let (mut class, hw1) = class_with_missing_work();
+    let later = due_in(&class, HOUR_MS);
+    class.add_section("B", "hw1", later);
+    class.move_to("ada", "B");
+    advance_time(&mut class, 0);
+    assert_eq!(grade(&class, &hw1, &class.ada), None);
+    assert!(grade(&class, &hw1, &class.bob).is_some(), "bob's section is unchanged");
+    set_state(&mut class, "bob", v1::EnrollmentState::Deleted);
+    let reenroll = v1::EnrollRequest {
+        course: "cs101".into(),
+        user: "bob".into(),
+        r#type: EnrollmentType::Student.into(),
+        section: "B".into(),
+        ..v1::EnrollRequest::default()
+    };
+    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(reenroll)).unwrap();
+    advance_time(&mut class, 0);
+    assert_eq!(grade(&class, &hw1, &class.bob), None);
+}
+
+fn set_state(class: &mut Class, user: &str, state: v1::EnrollmentState) {
+    let request = v1::UpdateEnrollmentRequest {
+        course: "cs101".into(),
+        user: user.into(),
+        state: Some(state.into()),
+        ..v1::UpdateEnrollmentRequest::default()
+    };
+    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+}
+
+/// Students who rejoin are skipped too, even when the whole course is swept again.
+#[test]
+fn skips_students_enrolled_after_due_date() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    set_missing_policy(&mut class, Some(0));
+    set_state(&mut class, "bob", v1::EnrollmentState::Inactive);
+    advance_time(&mut class, 2 * HOUR_MS);
+    set_state(&mut class, "bob", v1::EnrollmentState::Active);
+    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let enroll = v1::EnrollRequest {
+        course: "cs101".into(),
+        user: "eve".into(),
+        r#type: EnrollmentType::Student.into(),
+        ..v1::EnrollRequest::default()
+    };
+    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll)).unwrap();
+    let later = due_in(&class, HOUR_MS);
+    class.set_override("hw1", "ada", later);
+    advance_time(&mut class, 2 * HOUR_MS);
+    let (ada, bob) = (class.ada.clone(), class.bob.clone());
+    let scores = [&ada, &bob, &eve].map(|user_id| grade(&class, &hw1, user_id).map(|grade| grade.entered_score));
+    assert_eq!(scores, [Some(0), None, None]);
+
+    // Bob and Eve are still skipped if the due date moves to another time before they joined.
+    let (past, future) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
+    class.postpone("hw1", past);
+    assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
+
+    // Moving the date into the future by mistake, and back again, costs them nothing.
+    class.postpone("hw1", future);
+    class.postpone("hw1", past);
+    assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
+}
+
+#[test]
+fn skips_ta_who_became_student_later() {
+    let mut class = Class::new();
+    let hw1 = class.assignment("hw1", 10, |_| {});
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
+    let (course, user, r#type) = ("cs101".into(), "tom".into(), Some(EnrollmentType::Student.into()));
+    let make_student = v1::UpdateEnrollmentRequest { course, user, r#type, ..v1::UpdateEnrollmentRequest::default() };
+    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(make_student)).unwrap();
+    let later = due_in(&class, HOUR_MS);
+    class.set_override("hw1", "ada", later);
+    advance_time(&mut class, 2 * HOUR_MS);
+    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
+}
+
+/// An extension doesn't remove a grade that a person has set.
+#[test]
+fn keeps_manual_grades() {
+    let (mut class, hw1) = class_with_missing_work();
+    let set = v1::SetGradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        user: "ada".into(),
+        score: 0,
+        base_revision: 1,
+        ..v1::SetGradeRequest::default()
+    };
+    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(set)).unwrap();
+    let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
+    class.set_override("hw1", "ada", later);
+    advance_time(&mut class, 0);
+    assert!(!grade(&class, &hw1, &ada).unwrap().automatic);
+    assert!(grade(&class, &hw1, &bob).unwrap().automatic);
+}
+
+#[test]
+fn accepted_late_work_request_removes_score() {
+    let mut class = Class::new();
+    let now_ms = class.world.now_ms;
+    let hw1 = class.assignment("hw1", 10, |settings| settings.lock_at_ms = Some(now_ms + HOUR_MS));
+    let ada = class.ada.clone();
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
+    let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
+    let accept = v1::DecideExtensionRequestRequest {
+        course: "cs101".into(),
+        request_id: request.request_id,
+        accept: true,
+        ..v1::DecideExtensionRequestRequest::default()
+    };
+    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept)).unwrap();
+    assert_eq!(grade(&class, &hw1, &ada), None);
+    assert!(class.world.store.contains(Table::NeedsGrading, &key2(&hw1, &ada)).unwrap());
+}

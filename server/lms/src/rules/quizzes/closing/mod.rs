@@ -1,0 +1,168 @@
+//! Closes quiz attempts automatically when their time runs out.
+//!
+//! An attempt ends at its time limit or at the student's closing date, whichever comes first. Extra time from an
+//! extension is added to both. If the end falls within an outage, the end is postponed like any other date
+//! (`dates.rs`). Time lost to outages is also added back to the time limit. The end is always calculated from the
+//! current dates and limit, so time added during an attempt takes effect. An attempt with neither a time limit nor a
+//! closing date ends when the course is completed.
+//!
+//! A scheduled job runs at the expected end. It either closes the attempt with the saved answers or reschedules itself.
+//! When the dates change for a whole quiz, a separate job reschedules the quiz's open attempts in bounded batches.
+
+use std::collections::BTreeSet;
+
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CourseRecord, QuizAttemptRecord, ScheduleRecord, ScheduledQuizEnd, ScheduledQuizWatch,
+};
+use lectern_proto::v1::EventKind;
+
+use crate::access::context::{Audience, Tx};
+use crate::records::assignment;
+use crate::records::quizzes::{attempt, quiz, time};
+use crate::rules::quizzes::completion;
+use crate::rules::schedule;
+use crate::store::keys::{ID_BYTES, key1, key2, key3};
+use crate::store::refusal::Result;
+use crate::store::tables::{self, Table};
+use crate::store::{Order, Store, StoreExt, StoreResult};
+
+/// The maximum number of attempts that one job reschedules.
+const BATCH: usize = 200;
+/// The maximum number of quizzes whose students are notified of an outage. The newest quizzes come first.
+const MAX_NOTIFIED_QUIZZES: usize = 1_000;
+
+/// Schedules a job that closes the attempt when its time runs out. Returns the end time, or `None` if the attempt has
+/// no end.
+pub(crate) fn schedule_close(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    attempt: &QuizAttemptRecord,
+) -> StoreResult<Option<i64>> {
+    let end = time::ends_at(&*tx.store, course, assignment, attempt)?;
+    if let Some(end) = end {
+        let entry = ScheduledQuizEnd {
+            course_id: attempt.course_id.clone(),
+            assignment_id: attempt.assignment_id.clone(),
+            user_id: attempt.user_id.clone(),
+            attempt: attempt.attempt,
+        };
+        let id = [b"quiz ", &*key3(&attempt.assignment_id, &attempt.user_id, attempt.attempt)].concat();
+        schedule::at(
+            tx,
+            end.saturating_add(1).max(tx.now_ms()),
+            &id,
+            ScheduleRecord { what: Some(What::QuizEnd(entry)) },
+        );
+    }
+    Ok(end)
+}
+
+/// Notifies everyone who is taking a quiz that an outage has ended, because the outage may have extended their time.
+pub(crate) fn notify_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
+    let mut before: Option<Vec<u8>> = None;
+    for _ in 0..MAX_NOTIFIED_QUIZZES {
+        let last = tx.store.range(Table::OpenQuizAttempts, &[], before.as_deref(), Order::Descending, 1)?.pop();
+        let Some((mut owner, number)) = last else { break };
+        let open = tx.store.record(tables::QuizAttempts, &[&*owner, &*number].concat())?;
+        if let Some(open) = open {
+            tx.event(EventKind::Quiz, &open.course_id, &open.assignment_id, Audience::Course);
+        }
+        // Skip to the next quiz, so that each quiz gets one event however many students are taking it.
+        owner.truncate(ID_BYTES);
+        before = Some(owner);
+    }
+    Ok(())
+}
+
+/// Reschedules the closing of open attempts after a date change. If `affected` is `None`, a background job reschedules
+/// the attempts of all students.
+pub(crate) fn reschedule(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    affected: Option<&BTreeSet<String>>,
+) -> Result<()> {
+    if let Some(students) = affected {
+        return Ok(reschedule_students(tx, course, assignment, students)?);
+    }
+    if !attempt::has_no_open_attempts(&*tx.store, &assignment.assignment_id)? {
+        schedule_batch(tx, assignment, "");
+    }
+    Ok(())
+}
+
+/// Reschedules the open attempts of all quizzes in a course, because a changed late rule can move their closing times.
+pub(crate) fn reschedule_for_late_rule(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
+    for assignment in crate::records::assignment::published_assignments(&*tx.store, &course.course_id)? {
+        reschedule(tx, course, &assignment, None)?;
+    }
+    Ok(())
+}
+
+/// Adds a job that reschedules the next batch of a quiz's open attempts, starting after `after_user_id`.
+fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &str) {
+    let (course_id, assignment_id) = (quiz.course_id.clone(), quiz.assignment_id.clone());
+    let id = [b"quiz watch ", assignment_id.as_bytes(), after_user_id.as_bytes()].concat();
+    let entry = ScheduledQuizWatch { course_id, assignment_id, after_user_id: after_user_id.into() };
+    schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::QuizWatch(entry)) });
+}
+
+/// Reschedules the closing of the next batch of open attempts. Returns the number of attempts in the batch.
+pub(crate) fn reschedule_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizWatch) -> Result<usize> {
+    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
+    let quiz = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
+    let (Some(course), Some(quiz)) = (course, quiz) else { return Ok(0) };
+    let user_ids = attempt::users_with_open_attempt(&*tx.store, &quiz.assignment_id, &entry.after_user_id, BATCH)?;
+    reschedule_students(tx, &course, &quiz, &user_ids)?;
+    if let Some(last) = user_ids.last().filter(|_| user_ids.len() == BATCH) {
+        schedule_batch(tx, &quiz, last);
+    }
+    Ok(user_ids.len())
+}
+
+/// Schedules the closing of each of these students' open attempts.
+fn reschedule_students<'u>(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_ids: impl IntoIterator<Item = &'u String>,
+) -> StoreResult<()> {
+    for user_id in user_ids {
+        let latest = attempt::latest(&*tx.store, &assignment.assignment_id, user_id)?;
+        if let Some(open) = latest.filter(attempt::is_in_progress) {
+            schedule_close(tx, course, assignment, &open)?;
+        }
+    }
+    Ok(())
+}
+
+/// Reschedules the open attempts of every quiz in a course that has just been completed.
+pub(crate) fn reschedule_completed_course(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
+    let published = assignment::published_assignments(&*tx.store, &course.course_id)?;
+    for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
+        reschedule(tx, course, quiz, None)?;
+    }
+    Ok(())
+}
+
+/// Runs a scheduled job that closes an attempt if its time has run out, and otherwise reschedules itself.
+pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizEnd) -> Result<()> {
+    let key = key3(&entry.assignment_id, &entry.user_id, entry.attempt);
+    let attempt = tx.store.record(tables::QuizAttempts, &key)?;
+    let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
+    let assignment = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
+    let open = attempt.filter(attempt::is_in_progress);
+    let (Some(attempt), Some(course), Some(assignment)) = (open, course, assignment) else { return Ok(()) };
+    let end = time::ends_at(&*tx.store, &course, &assignment, &attempt)?;
+    if time::is_over(end, tx.now_ms()) {
+        completion::complete(tx, &course, &assignment, attempt, end)?;
+    } else {
+        schedule_close(tx, &course, &assignment, &attempt)?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,166 @@
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::v1::{self, SubmissionType};
+
+use super::*;
+use crate::fixture::Class;
+use crate::records::submission;
+use crate::requests::deadlines::allowances;
+use crate::requests::grading::grades;
+use crate::rules::preview;
+
+/// Returns a class with ada in section A and bob in section B. The TA tom is limited to A.
+fn class() -> Class {
+    let mut class = Class::new();
+    class.move_to("ada", "A");
+    class.move_to("bob", "B");
+    class.limit_to("tom", &["A"]);
+    class
+}
+
+fn is_refused(class: &mut Class, who: &str, body: Body) -> bool {
+    class.world.run::<()>(who, body).is_err()
+}
+
+/// Runs a handler that checks nothing and grades bob, under the rules of `body`.
+fn grade_bob(class: &Class, who: &str, body: &Body, assignment_id: &str) -> bool {
+    let handle = |tx: &mut Tx<'_, '_>| {
+        tx.put(Table::Grades, key2(assignment_id, &class.bob), &GradeRecord::default());
+        Ok(())
+    };
+    class.world.query(who, |view| preview::run(view, |tx| Permit::enforce(tx, body, handle))).is_ok()
+}
+
+#[test]
+fn careless_handler_is_held_to_the_contract() {
+    let mut class = class();
+    let id = class.assignment("hw", 10, |_| {});
+    let course = || "cs101".to_owned();
+    for (body, allowed) in [
+        (Body::SetGrade(v1::SetGradeRequest { course: course(), ..Default::default() }), &["ines", "root"][..]),
+        (Body::SetGrade(v1::SetGradeRequest { course: "hist1".into(), ..Default::default() }), &[]),
+        (Body::Submit(v1::SubmitRequest { course: course(), ..Default::default() }), &["bob"]),
+        (Body::CreateModule(v1::CreateModuleRequest { course: course(), ..Default::default() }), &[]),
+    ] {
+        let callers = ["ada", "bob", "eve", "tom", "ines", "root"].into_iter();
+        assert_eq!(callers.filter(|who| grade_bob(&class, who, &body, &id)).collect::<Vec<_>>(), allowed, "{body:?}");
+    }
+}
+
+#[test]
+fn limited_ta_changes_only_assignments_of_own_sections() {
+    let mut class = class();
+    for (slug, sections, is_own) in
+        [("all", &[][..], false), ("b", &["B"], false), ("ab", &["A", "B"], false), ("a", &["A"], true)]
+    {
+        class.create_work("ines", slug, |it| it.sections = sections.iter().map(|&name| name.into()).collect()).unwrap();
+        assert_eq!(class.edit_work("tom", slug, |it| it.points_possible = POINT).is_ok(), is_own, "{slug}");
+        assert_eq!(class.delete_work("tom", slug).is_ok(), is_own, "{slug}");
+    }
+    assert_eq!(class.create_work("tom", "extra", |_| {}).unwrap_err(), "WRONG_ROLE");
+    class.world.set_feature_level(10);
+    class.create_work("tom", "extra", |_| {}).unwrap();
+}
+
+#[test]
+fn only_meetings_of_the_guest_admit_guests() {
+    let mut class = class();
+    class.create_work("ines", "exam", |_| {}).unwrap();
+    for (slug, sections) in [("lab", vec![]), ("lab-a", vec!["A".to_owned()])] {
+        class
+            .create_work("ines", slug, |it| {
+                (it.submission_types, it.sections) = (vec![SubmissionType::None.into()], sections);
+            })
+            .unwrap();
+    }
+    for (slug, points, refused) in [("exam", 100, true), ("lab-a", 100, true), ("lab", 200, true), ("lab", 100, false)]
+    {
+        let score = Some(points * POINT);
+        let open =
+            v1::OpenRoomCodeRequest { course: "cs101".into(), assignment: slug.into(), score, ..Default::default() };
+        let code =
+            class.world.run::<v1::OpenRoomCodeResponse>("tom", Body::OpenRoomCode(open)).unwrap().code.unwrap().code;
+        assert_eq!(
+            is_refused(&mut class, "bob", Body::CheckIn(v1::CheckInRequest { course: String::new(), code })),
+            refused,
+            "{slug}"
+        );
+        let mark = v1::MarkAttendanceRequest {
+            course: "cs101".into(),
+            assignment: slug.into(),
+            users: vec!["bob".into()],
+            presence: v1::Presence::Present.into(),
+            score,
+            ..Default::default()
+        };
+        assert_eq!(is_refused(&mut class, "tom", Body::MarkAttendance(mark)), refused, "{slug}");
+    }
+}
+
+#[test]
+fn hidden_score_shows_neither_an_assignment_nor_a_retake() {
+    let mut class = class();
+    let allowances = vec![v1::Allowance { name: "retakes".into(), units: 1 }];
+    class.set_policy(v1::GradingPolicy { allowances, ..Default::default() }).unwrap();
+    class.create_work("ines", "exam-b", |it| (it.sections, it.post_manually) = (vec!["B".into()], true)).unwrap();
+    let retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 });
+    class.create_work("ines", "resit", |it| (it.retake, it.post_manually) = (retake, true)).unwrap();
+    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
+    let read = |class: &Class| class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let before = read(&class);
+    class.give_points("exam-b", "ada", 50);
+    class.give_points("resit", "ada", 50);
+    assert_eq!(read(&class), before);
+}
+
+#[test]
+fn anonymous_work_withholds_balances_from_tas() {
+    let mut class = class();
+    class.set_policy(v1::GradingPolicy { late_days: 2, ..Default::default() }).unwrap();
+    class.assignment("essay", 10, |it| it.anonymous_grading = true);
+    let request = v1::ListAllowancesRequest { course: "cs101".into(), user: "ada".into(), ..Default::default() };
+    for (who, expected) in [("tom", (true, 0)), ("ines", (false, 1))] {
+        let list = class.world.query(who, |view| allowances::list_allowances(view, &request)).unwrap();
+        assert_eq!((list.withheld, list.students[0].allowances.len()), expected);
+    }
+}
+
+#[test]
+fn teammate_does_not_read_the_reason() {
+    for level in [10, levels::NEWEST] {
+        let mut class = Class::new();
+        class.world.set_feature_level(level);
+        class.team_up();
+        class.submit_as_team("hw");
+        let request = v1::SubmitForStudentRequest {
+            course: "cs101".into(),
+            assignment: "hw".into(),
+            user: "bob".into(),
+            text: "our words".into(),
+            reason: "in hospital".into(),
+            ..Default::default()
+        };
+        class.world.run::<()>("ines", Body::SubmitForStudent(request)).unwrap();
+        class.world.set_feature_level(levels::NEWEST);
+        let store = &class.world.store;
+        let id = lookup::assignment(store, &class.course_id, "hw").unwrap().unwrap().assignment_id;
+        let read = |user_id: &String| team::with_text(store, submission::latest(store, &id, user_id).unwrap().unwrap());
+        assert_eq!([&class.ada, &class.bob].map(|it| read(it).unwrap().by_staff.unwrap().reason), ["", "in hospital"]);
+    }
+}
+
+#[test]
+fn removed_student_sees_no_later_work() {
+    let mut class = class();
+    class.create_work("ines", "hw1", |_| {}).unwrap();
+    class.give_points("hw1", "ada", 80);
+    let state = Some(v1::EnrollmentState::Deleted.into());
+    let remove =
+        v1::UpdateEnrollmentRequest { course: "cs101".into(), user: "ada".into(), state, ..Default::default() };
+    class.world.run::<()>("ines", Body::UpdateEnrollment(remove)).unwrap();
+    class.advance(1);
+    class.create_work("ines", "hw2", |_| {}).unwrap();
+    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
+    let list = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    assert_eq!((list.grades.len(), list.total.unwrap().r#final), (1, Some(8_000)));
+}

@@ -1,0 +1,247 @@
+//! Recalculates grades after a rubric changes.
+//!
+//! Markings are rescored in batches. The first batch runs immediately, and the rest run from the schedule. Every
+//! changed grade gets an entry in the audit log.
+
+use lectern_grading::points;
+use lectern_proto::internal::v1::schedule_record::What;
+use lectern_proto::internal::v1::{
+    AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord,
+    ScheduledRecalculation, ScheduledRescore, Words,
+};
+
+use crate::access::context::Tx;
+use crate::records::{anonymous, effective_attempt, grade, rubric};
+use crate::rules::rubrics::score;
+use crate::rules::settle::{Cause, batches};
+use crate::rules::{checks, schedule, settle};
+use crate::store::keys::{key1, key2};
+use crate::store::phrases::trail;
+use crate::store::refusal::Result;
+use crate::store::{Order, Store, StoreExt, levels, lookup, tables};
+
+/// The maximum number of markings per batch.
+const BATCH: usize = 200;
+
+/// The result of rescoring one batch.
+pub(crate) struct Rescored {
+    /// The number of grades that changed.
+    pub(crate) changed: u32,
+    /// Whether another batch has been scheduled.
+    pub(crate) more: bool,
+    scanned: usize,
+}
+
+/// Runs a scheduled batch and returns the number of markings read. Does nothing if the rubric has changed again.
+pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<usize> {
+    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?;
+    let assignment = tx.store.record(tables::Assignments, &key2(&job.course_id, &job.assignment_id))?;
+    let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
+    let rubric = rubric::record(&*tx.store, &assignment)?;
+    if rubric.revision != job.revision {
+        follow_points(tx, &ScheduledRescore { lower: false, ..job.clone() })?;
+        return Ok(0);
+    }
+    Ok(rescore_batch(tx, &course, &assignment, &rubric, job)?.scanned)
+}
+
+/// Rescores the batch of markings after `job.after_key`, and schedules the next batch if there may be more.
+pub(crate) fn rescore_batch(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    rubric: &RubricRecord,
+    job: &ScheduledRescore,
+) -> Result<Rescored> {
+    let after = (!job.after_key.is_empty()).then_some(&*job.after_key);
+    let prefix = key1(&assignment.assignment_id);
+    let size = tx.store.batch_size(BATCH);
+    let rows = tx.store.records(tables::Markings, &prefix, after, Order::Ascending, size)?;
+    let reason = reason(&*tx.store, job)?;
+    let mut changed = 0;
+    let mut markings: Vec<&MarkingRecord> = rows.iter().map(|(_, marking)| marking).collect();
+    if anonymous::is_active(assignment) {
+        anonymous::shuffle(&*tx.store, assignment, &mut markings, |marking| &marking.user_id)?;
+    }
+    for marking in markings {
+        changed += u32::from(rescore(tx, course, assignment, rubric, marking, (job, &reason))?);
+    }
+    let more = rows.len() == size;
+    if let Some((last, _)) = rows.last().filter(|_| more) {
+        let next = ScheduledRescore { after_key: last.clone(), ..job.clone() };
+        let id = [b"rescore ", &**last].concat();
+        schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Rescore(next)) });
+    } else {
+        follow_points(tx, job)?;
+    }
+    Ok(Rescored { changed, more, scanned: rows.len() })
+}
+
+/// Returns the reason that the audit trail gives for each changed grade.
+pub(super) fn reason(store: &dyn Store, job: &ScheduledRescore) -> Result<Words> {
+    let username = lookup::person(store, &job.actor_user_id)?.username;
+    Ok(match &*job.reason {
+        "" => trail::rubric_changed_by(&username),
+        reason => trail::rubric_changed_because(&username, &reason),
+    })
+}
+
+/// Queues the recalculation for the assignment's new points. It comes last, because it would otherwise take the new
+/// late deduction from totals of the old rubric.
+fn follow_points(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<()> {
+    if job.former_points.is_none() {
+        return Ok(());
+    }
+    let recalculation = ScheduledRecalculation {
+        assignment_ids: vec![job.assignment_id.clone()],
+        former_points: job.former_points,
+        lower: job.lower,
+        ..batches::job(&job.course_id)
+    };
+    Ok(batches::queue(tx, recalculation, None)?)
+}
+
+/// Rescores one marking against the current rubric. Returns true if the grade changed.
+fn rescore(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    rubric: &RubricRecord,
+    before: &MarkingRecord,
+    (job, reason): (&ScheduledRescore, &Words),
+) -> Result<bool> {
+    let grade = grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)?;
+    if rubric.criteria.is_empty() {
+        // The rubric was removed. Keep the grade, and take graded work out of the grading queue.
+        let is_graded = grade.is_some_and(|grade| grade.attempt == before.attempt);
+        return score::update_grading_queue(tx, assignment, before, is_graded).map(|()| false);
+    }
+    let mut marking = follow_criteria(rubric, before, job);
+    let has_causes = tx.context.feature_level >= levels::SCORE_CAUSES;
+    if has_causes && !grade.as_ref().is_some_and(|it| it.typed_total && it.attempt == marking.attempt) {
+        checks::marks::rescale(tx, assignment, rubric, &mut marking)?;
+    }
+    let (points, complete) = score::total(rubric, &marking);
+    let is_rubric_grade = score::is_from_marking(grade.as_ref(), &marking);
+    let becomes_grade = complete && should_become_grade(tx, &marking, grade.as_ref())?;
+    if !is_rubric_grade && !becomes_grade {
+        if marking != *before {
+            score::put(tx, Some(before), &marking)?;
+        }
+        return Ok(false);
+    }
+    let rubric_grade = grade.as_ref().filter(|_| is_rubric_grade);
+    if let Some(typed) = rubric_grade.filter(|it| it.typed_total) {
+        if !complete {
+            return detach(tx, assignment, typed, before, marking).map(|()| false);
+        }
+        // A person set this total, so it stays whatever the criteria now add up to. `typed_scores.rs` has scaled it.
+        marking.adjustment = score::total_of(typed) - points;
+    }
+    let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
+    let mut grade_changes = match rubric_grade {
+        None => true,
+        Some(grade) if has_causes => score::total_of(grade) != score,
+        Some(grade) if settle::is_active(&*tx.store)? => {
+            let is_rescored = grade.entered_score != score || grade.frozen.is_some_and(|it| it.rubric_score.is_some());
+            let is_protected = grade.posted && !job.lower;
+            is_rescored && !(is_protected && settle::freeze_if_lower(tx, course, assignment, grade, score)?)
+        }
+        Some(grade) => {
+            let (user_id, waive_late) = (&marking.user_id, marking.waive_late);
+            let deducted = grade::late_deduction(&*tx.store, assignment, user_id, marking.attempt, waive_late, score)?;
+            // If the score is unchanged, never raise the late deduction. Rewording a rubric must not cost points.
+            grade.entered_score != score || grade.points_deducted > deducted
+        }
+    };
+    if grade_changes {
+        let student = lookup::person(&*tx.store, &marking.user_id)?;
+        // Marks set by the checker have no grader.
+        let manual_marks = marking.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
+        let last_grader = manual_marks.max_by_key(|mark| mark.marked_at_ms).map(|mark| &mark.grader_user_id);
+        let grader_user_id =
+            rubric_grade.map(|grade| &grade.grader_user_id).or(last_grader).cloned().unwrap_or_default();
+        let feedback = rubric_grade.map_or_else(|| marking.feedback.clone(), |grade| grade.feedback.clone());
+        let details = score::GradeDetails {
+            course,
+            assignment,
+            student: &student,
+            grader_user_id: &grader_user_id,
+            adjusted_by_user_id: &job.actor_user_id,
+            action: "grade.rubric",
+            reason,
+            cause: Cause::of_rules(job.lower),
+        };
+        let saved = score::save_grade(tx, &details, (score, feedback), &marking, grade.as_ref())?;
+        if !score::is_from_marking(Some(&saved), &marking) {
+            // The total may not replace the stored grade, so the work stays in the grading queue.
+            score::put(tx, Some(before), &marking)?;
+            return Ok(false);
+        }
+        grade_changes = saved.entered_score == score;
+        marking.feedback.clear();
+    }
+    if marking != *before {
+        score::put(tx, Some(before), &marking)?;
+    }
+    score::update_grading_queue(tx, assignment, &marking, complete)?;
+    Ok(grade_changes)
+}
+
+/// Returns the marking with its scores for the current criteria. Typed points keep their share of their criterion, and
+/// the adjustment keeps its share of the criteria that remain.
+fn follow_criteria(rubric: &RubricRecord, before: &MarkingRecord, job: &ScheduledRescore) -> MarkingRecord {
+    let mut marking = before.clone();
+    let mut old_sum = 0;
+    let mut new_sum = 0;
+    for criterion in &rubric.criteria {
+        let former = job.former_criteria.iter().find(|it| it.key == criterion.key).map(|it| it.points);
+        if let Some(former) = former {
+            old_sum += former;
+            new_sum += criterion.points;
+        }
+        for mark in marking.marks.iter_mut().filter(|mark| mark.criterion == criterion.key) {
+            let scaled = former.and_then(|former| points::share(mark.points, former, criterion.points));
+            mark.points = scaled.unwrap_or(mark.points);
+            score::recalculate(criterion, mark);
+        }
+    }
+    if let Some(scaled) = points::share(marking.adjustment.abs(), old_sum, new_sum) {
+        marking.adjustment = scaled * marking.adjustment.signum();
+    }
+    marking
+}
+
+/// Turns a typed total into a plain typed score, because the rubric has a new criterion. Scoring that criterion would
+/// otherwise add to a total that was meant for the whole work.
+fn detach(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    typed: &GradeRecord,
+    stored: &MarkingRecord,
+    marking: MarkingRecord,
+) -> Result<()> {
+    let frozen = typed.frozen.map(|frozen| FrozenRecord { rubric_score: None, ..frozen });
+    let plain = GradeRecord { by_rubric: false, typed_total: false, frozen, ..typed.clone() };
+    settle::put_grade(tx, assignment, Some(typed), &plain, Cause::Details)?;
+    Ok(score::put(tx, Some(stored), &MarkingRecord { adjustment: 0, feedback: plain.feedback, ..marking })?)
+}
+
+/// Returns true if a complete marking should become the grade, although the current grade wasn't calculated from it.
+///
+/// This happens when the only unscored criterion is removed from the rubric. An existing grade is replaced if it was
+/// automatic, such as the score for missing work. A manual grade is replaced only if it is for another attempt and is
+/// no newer than this marking.
+fn should_become_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&GradeRecord>) -> Result<bool> {
+    if let Some(grade) = grade {
+        let is_marked_since = marking.marks.iter().any(|mark| mark.marked_at_ms >= grade::given_at_ms(grade));
+        let is_replaceable = grade.automatic || (grade.attempt != marking.attempt && is_marked_since);
+        if !is_replaceable {
+            return Ok(false);
+        }
+    }
+    Ok(effective_attempt::attempt(&*tx.store, &marking.assignment_id, &marking.user_id)? == marking.attempt)
+}
+
+#[cfg(test)]
+mod tests;

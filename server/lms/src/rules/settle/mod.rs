@@ -1,0 +1,256 @@
+//! Calculates and stores grades. From feature level 10 on, this is the only module that writes grades.
+//!
+//! A command stores its *facts*, such as an attempt or an entered score, and then calls this module to *settle* the
+//! student's work. Settling derives the grades from the facts and the current rules (`lectern_grading::derive`), and
+//! writes any differences. The grade record, the attempt that counts, each attempt's lateness and the gradebook row are
+//! caches of that result.
+//!
+//! Every change has a [`Cause`]. A rule change only lowers a posted grade if the command explicitly allows it (gives
+//! *consent*). Otherwise the grade is *frozen* at its current value.
+//!
+//! ```text
+//! a score, an attempt ──► this file ───┐
+//!                                      ├─► facts.rs (read) ─► student.rs (derive, freeze) ─► write.rs
+//! a rule, a deadline ───► batches.rs ──┘
+//! ```
+
+pub(crate) mod batches;
+mod cause;
+mod facts;
+mod student;
+mod team_limits;
+mod write;
+
+use lectern_grading::derive::{self, Score, Work};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FrozenRecord, GradeRecord, ScheduledRecalculation};
+use lectern_proto::v1::ScoreStep;
+
+use crate::access::context::{Tx, View};
+use crate::records::assignment::points_possible;
+use crate::records::grade;
+use crate::records::gradebook_rows::Row;
+use crate::store::keys::key1;
+use crate::store::refusal::Result;
+use crate::store::{Store, StoreExt, StoreResult, levels, tables};
+
+pub(crate) use batches::{excuses_changed, late_rules_changed, points_changed, rules_changed};
+pub(crate) use cause::Cause;
+use facts::{RuleChange, Rules, Trigger};
+use student::Student;
+use team_limits::TeamLimits;
+use write::Summary;
+pub(crate) use write::{backdate_freezes, put_grade, remove_grade};
+
+/// Returns true if the cluster's feature level lets this module derive grades. At lower levels, `level9/` calculates
+/// them.
+pub(crate) fn is_active(store: &dyn Store) -> StoreResult<bool> {
+    Ok(store.feature_level()? >= levels::DERIVED_GRADES)
+}
+
+/// Stores a new score from a grader, a rubric or tests, and returns it with its deduction.
+///
+/// The caller writes the audit entry and emits the event for this grade.
+pub(crate) fn enter(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: GradeRecord,
+    cause: Cause,
+) -> Result<GradeRecord> {
+    let user_id = record.user_id.clone();
+    settle_one(tx, course, assignment, &user_id, &Trigger::Given(&record, cause))?;
+    if assignment.settings.as_ref().is_some_and(|settings| settings.retake.is_some()) {
+        // Scoring a retake that has no submission (e.g. one on paper) charges its cost to the student's allowance, such
+        // as tokens. Fewer tokens are then left to pay for late work, so recalculate the grades again.
+        settle_one(tx, course, assignment, &user_id, &Trigger::Refresh)?;
+    }
+    Ok(grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.unwrap_or(record))
+}
+
+/// Updates a student's grades after a change to their attempts, their chosen attempt or a quiz result.
+///
+/// If a posted automatic score would fall, it is frozen at its current value, unless `cause` may lower it.
+pub(crate) fn work_changed(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    cause: Cause,
+) -> Result<()> {
+    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    settle_one(tx, &course, assignment, user_id, &Trigger::Work { cause, replace_person: false })
+}
+
+/// Updates a quiz grade after a person has scored written answers. The quiz's score replaces any manually entered
+/// score.
+pub(crate) fn answers_scored(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    cause: Cause,
+) -> Result<()> {
+    let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?.unwrap_or_default();
+    settle_one(tx, &course, assignment, user_id, &Trigger::Work { cause, replace_person: true })
+}
+
+/// Recalculates one student's grade after a rule change, immediately instead of in a batch. Never lowers a posted
+/// grade.
+pub(crate) fn rules_changed_now(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<()> {
+    settle_one(tx, course, assignment, user_id, &Trigger::Rules(RuleChange::default()))
+}
+
+fn settle_one(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    trigger: &Trigger<'_>,
+) -> Result<()> {
+    let rules = Rules::read(&*tx.store, course)?;
+    let student = Student::read(&tx.view(), &rules, &mut TeamLimits::default(), user_id, &[assignment], trigger)?;
+    // A new total for the same attempt moves no late days. Settling the team would price totals of the old rubric.
+    let is_rescored = |facts: &facts::Facts<'_>| {
+        let attempts = [&facts.grade, &facts.given].map(|it| it.as_ref().map(|it| (it.attempt, it.late_waived)));
+        facts.given.is_some() && attempts[0] == attempts[1]
+    };
+    if student.affects_teammates(assignment) && !(rules.has_causes && student.cells.iter().any(is_rescored)) {
+        // Queue a recalculation for this student only. `batches::take` later adds one for the teammates.
+        let assignment_ids = vec![assignment.assignment_id.clone()];
+        let job = ScheduledRecalculation { assignment_ids, scores_only: true, ..batches::job(&course.course_id) };
+        batches::queue(tx, job, Some(&[user_id.to_owned()].into()))?;
+    }
+    let mut summary = Summary::default();
+    write::student(tx, course, student, &mut summary)?;
+    summary.finish(tx, course)
+}
+
+/// Freezes a grade at its current value if the new rubric total `score` would lower the grade. Returns true in that
+/// case. Only feature level 10 needs this; from level 11 on, [`enter`] does it.
+pub(crate) fn freeze_if_lower(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    before: &GradeRecord,
+    score: i64,
+) -> Result<bool> {
+    let rescored = GradeRecord { entered_score: score, ..before.clone() };
+    let Some((work, after)) = try_score(&tx.view(), course, assignment, &rescored, Cause::Rules)? else {
+        return Ok(false);
+    };
+    let stored = Score { entered: before.entered_score, deducted: before.points_deducted, ..after };
+    if !derive::falls((stored, before.points_possible.unwrap_or(work.possible)), (Some(after), work.possible)) {
+        return Ok(false);
+    }
+    let frozen = Some(FrozenRecord { rubric_score: Some(score), ..write::frozen_mark(tx, before) });
+    let after = GradeRecord { frozen, points_possible: Some(work.possible), ..before.clone() };
+    put_grade(tx, assignment, Some(before), &after, Cause::Rules)?;
+    write::report_grade(tx, course, assignment, (Some(before), Some(&after)), false)?;
+    Ok(true)
+}
+
+/// Returns the grade that would result from entering `record`, without storing it. Returns `None` if the student would
+/// have no grade.
+pub(crate) fn derived(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: GradeRecord,
+    cause: Cause,
+) -> Result<Option<GradeRecord>> {
+    Ok(try_score(view, course, assignment, &record, cause)?.map(|(work, score)| GradeRecord {
+        frozen: record.frozen.or(work.frozen.map(|_| FrozenRecord::default())),
+        entered_score: score.entered,
+        points_deducted: score.deducted,
+        attempt: score.attempt,
+        points_possible: Some(points_possible(assignment)),
+        ..record
+    }))
+}
+
+/// Returns the score to enter so that `points` remain after the late deduction, or `None` if there is no such valid
+/// score. The deduction is calculated for `grade.attempt`.
+pub(crate) fn score_before_deduction(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    grade: &GradeRecord,
+    points: i64,
+) -> Result<Option<i64>> {
+    let typed = GradeRecord { automatic: false, grader_user_id: view.actor.user_id().into(), ..grade.clone() };
+    let Some((work, score)) = try_score(view, course, assignment, &typed, Cause::Grader)? else { return Ok(None) };
+    let max = grade::max_score(assignment);
+    let with_frozen_deduction = work.frozen.map(|frozen| points + frozen.deducted).filter(|entered| *entered <= max);
+    let mut by_rules = work.entered_for(&score, points, max);
+    if let Some(entered_score) = by_rules.filter(|_| with_frozen_deduction.is_some())
+        && levels::has_score_causes(view.store)?
+    {
+        // A frozen grade may hold late days that the rules no longer give it, so try the score.
+        let tried = try_score(view, course, assignment, &GradeRecord { entered_score, ..typed }, Cause::Grader)?;
+        by_rules = by_rules.filter(|_| tried.is_some_and(|(_, score)| score.points() >= points));
+    }
+    Ok(by_rules.into_iter().chain(with_frozen_deduction).min())
+}
+
+fn try_score(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    record: &GradeRecord,
+    cause: Cause,
+) -> Result<Option<(Work, Score)>> {
+    let rules = Rules::read(view.store, course)?;
+    let mut student = Student::read(
+        view,
+        &rules,
+        &mut TeamLimits::default(),
+        &record.user_id,
+        &[assignment],
+        &Trigger::Given(record, cause),
+    )?;
+    let outcomes = student.derive();
+    let found = student.cells.iter().position(|cell| cell.given.is_some());
+    Ok(found.and_then(|at| Some((student.works.swap_remove(at), outcomes[at].score?))))
+}
+
+/// Returns the allowance units that a new attempt could spend, if the balance doesn't tell. Grading that attempt
+/// ends a freeze or a waiver, and the units are then shared out again.
+pub(crate) fn units_for_new_attempt(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<Option<u32>> {
+    let cell = Row::read(view.store, &course.course_id, user_id)?.cell(assignment.number);
+    let moves_units = (cell.frozen && cell.late_days > 0) || (cell.late && cell.late_waived);
+    if !moves_units || !levels::has_score_causes(view.store)? {
+        return Ok(None);
+    }
+    let rules = Rules::read(view.store, course)?;
+    let waived = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|it| it.late_waived);
+    let charged = waived.map(|it| GradeRecord { late_waived: false, ..it });
+    let trigger = charged.as_ref().map_or(Trigger::Refresh, |it| Trigger::Given(it, Cause::Attempt));
+    let student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, &[assignment], &trigger)?;
+    Ok(student.units_after_freeze(assignment.number, view.now_ms))
+}
+
+/// Returns the calculation steps behind a student's stored score for each of `assignments`, in the same order. An
+/// assignment without a score gets an empty list.
+pub(crate) fn explain(
+    view: &View<'_>,
+    course: &CourseRecord,
+    assignments: &[&AssignmentRecord],
+    user_id: &str,
+) -> Result<Vec<Vec<ScoreStep>>> {
+    let rules = Rules::read(view.store, course)?;
+    let mut student = Student::read(view, &rules, &mut TeamLimits::default(), user_id, assignments, &Trigger::Explain)?;
+    Ok(assignments.iter().map(|assignment| student.explain(assignment.number)).collect())
+}
+
+#[cfg(test)]
+mod fixture;
+#[cfg(test)]
+mod tests;

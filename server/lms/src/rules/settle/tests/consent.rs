@@ -1,0 +1,186 @@
+//! A posted score falls only with consent, by a lower score for that student, or by their own new attempt.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::GradeRecord;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1;
+use lectern_proto::v1::grade_rule::How;
+
+use super::{both, large_class, late_class, rule};
+use crate::fixture::{Class, HOUR_MS};
+use crate::records::grade;
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
+use crate::rules::preview;
+use crate::rules::settle::fixture::{
+    apply, assignment, comment, daily, mark, new_policy, new_rubric, post, recalculate, rerun, score, send, set_grade,
+    stored, update,
+};
+use crate::rules::settle::{Cause, put_grade, remove_grade};
+
+/// Returns a class in which Ada's 90 minus 20 is frozen, because the rules would deduct 50.
+fn frozen_class(level: u32) -> Class {
+    let mut class = late_class(level);
+    class.set_policy(daily(50, 0)).unwrap();
+    class
+}
+
+#[test]
+fn every_write_checks_its_cause() {
+    let class = late_class(11);
+    let hw1 = assignment(&class, "hw1");
+    let before = stored(&class, "hw1", "ada").unwrap();
+    let lower = GradeRecord { entered_score: 30 * POINT, ..before.clone() };
+    let automatic = GradeRecord { entered_score: 100 * POINT, automatic: true, ..before.clone() };
+    for (after, cause, expected) in [
+        (Some(&lower), Cause::Rules, Some((70, true))),
+        (Some(&lower), Cause::Details, Some((70, true))),
+        (Some(&lower), Cause::Consent, Some((10, false))),
+        (Some(&automatic), Cause::Consent, Some((70, false))),
+        (None, Cause::Attempt, Some((70, false))),
+        (None, Cause::Undo, None),
+    ] {
+        let written = class.world.query("ines", |view| {
+            preview::run(view, |tx| {
+                match after {
+                    Some(after) => put_grade(tx, &hw1, Some(&before), after, cause)?,
+                    None => remove_grade(tx, &hw1, &class.ada, Some(&before), cause).map(drop)?,
+                }
+                grade::grade(&*tx.store, &hw1.assignment_id, &class.ada)
+            })
+        });
+        assert_eq!(written.unwrap().map(|it| (grade::score(&it) / POINT, it.frozen.is_some())), expected, "{cause:?}");
+    }
+}
+
+#[test]
+fn frozen_grade_keeps_its_deduction() {
+    let mut class = frozen_class(11);
+    comment(&mut class, "hw1", "ada", "Well done.");
+    assert_eq!(both(&class)[0], (70, true));
+    for given in [95, 80] {
+        set_grade(&mut class, "hw1", "ada", 1, given, false);
+        assert_eq!(both(&class)[0], (given - 20, true));
+    }
+    apply(&mut class, |_| recalculate(true));
+    assert_eq!(both(&class)[0], (30, false));
+}
+
+/// Nodes of version 0.3 do this, so every node must until the level is raised.
+#[test]
+fn new_score_unfreezes_at_feature_level_10() {
+    let mut class = frozen_class(10);
+    comment(&mut class, "hw1", "ada", "Well done.");
+    assert_eq!(both(&class)[0], (40, false));
+}
+
+#[test]
+fn regrade_of_frozen_grade_gives_the_granted_score() {
+    let mut class = frozen_class(11);
+    let ask = v1::RequestRegradeRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        body: "Why?".into(),
+        ..Default::default()
+    };
+    class.world.run::<v1::RequestRegradeResponse>("ada", Body::RequestRegrade(ask)).unwrap();
+    let decide = v1::DecideRegradeRequest {
+        course: "cs101".into(),
+        number: 1,
+        grant: true,
+        body: "You are right.".into(),
+        score: Some(75 * POINT),
+        grade_revision: 1,
+        ..Default::default()
+    };
+    class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(decide)).unwrap();
+    assert_eq!((both(&class)[0], stored(&class, "hw1", "ada").unwrap().entered_score), ((75, true), 95 * POINT));
+}
+
+#[test]
+fn scaling_keeps_share_of_posted_grade() {
+    for points in [10, 90, 1_000] {
+        for (mut class, is_frozen) in [(late_class(11), false), (frozen_class(11), true)] {
+            let request = update(&class, "hw1", false, |it| it.points_possible = points * POINT);
+            send(&mut class, request);
+            send(&mut class, rule(How::ScaleFrom(100 * POINT)));
+            assert_eq!(both(&class)[0], (points * 7 / 10, is_frozen), "{points} points");
+        }
+    }
+}
+
+#[test]
+fn only_lower_criterion_lowers_grade_frozen_by_rubric() {
+    let mut rubric = RubricFixture::new();
+    rubric.mark_all("ada");
+    let class = &mut rubric.class;
+    post(class, "hw1");
+    let mut criteria = criteria();
+    criteria[0].levels[0].points = 2 * POINT;
+    apply(class, |class| new_rubric(class, criteria));
+    for (key, points, expected) in [("style", 2, (10, true)), ("right", 3, (10, true)), ("style", 1, (7, false))] {
+        mark(class, "hw1", key, points, "See line 3.");
+        assert_eq!(score(class, "hw1", "ada"), Some(expected), "{key} {points}");
+    }
+}
+
+#[test]
+fn better_rerun_raises_frozen_grade() {
+    let mut checked = CheckFixture::new(graded());
+    checked.class.set_policy(daily(10, 0)).unwrap();
+    checked.class.advance(3 * HOUR_MS);
+    checked.submit("ada", "8");
+    checked.check_all();
+    checked.class.set_policy(daily(50, 0)).unwrap();
+    rerun(&mut checked, graded(), 9);
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((8, true)));
+    checked.rerun(v1::RerunAction::Undo).unwrap();
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((7, true)));
+}
+
+/// An extension made Ada's worse attempt count, so her 9 is frozen.
+#[test]
+fn unrelated_results_leave_grade_frozen() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "9");
+    checked.class.advance(3 * HOUR_MS);
+    checked.submit("ada", "4");
+    checked.check_all();
+    checked.class.postpone("hw1", checked.class.world.now_ms);
+    checked.class.advance(HOUR_MS);
+    checked.submit("ada", "2");
+    checked.check_all();
+    rerun(&mut checked, graded(), 4);
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
+}
+
+#[test]
+fn consent_covers_all_batches_of_its_own_change_only() {
+    for (lower, expected) in [([true, false], (60, true)), ([false, true], (70, true))] {
+        let mut class = large_class(11, 260);
+        for (percent, lower) in [30, 40].into_iter().zip(lower) {
+            let request = new_policy(&class, daily(percent, 0), lower);
+            send(&mut class, request);
+        }
+        class.advance(0);
+        assert_eq!(["ada", "s259"].map(|user| score(&class, "hw1", user)), [Some(expected); 2]);
+    }
+}
+
+#[test]
+fn smaller_rubric_reaches_late_work_in_every_batch() {
+    let mut class = large_class(11, 210);
+    let rubric = |points| {
+        let mut all = criterion("all", points, v1::Scoring::One, &[points]);
+        all.levels[0].key = "full".into();
+        vec![all]
+    };
+    apply(&mut class, |class| new_rubric(class, rubric(100)));
+    let full = [crate::requests::grading::rubrics::fixture::mark("all", 0, &["full"])];
+    for at in 0..210 {
+        let request = RubricFixture::request(&format!("s{at}"), &full);
+        class.world.run::<v1::SetMarksResponse>("ines", Body::SetMarks(request)).unwrap();
+    }
+    apply(&mut class, |class| new_rubric(class, rubric(10)));
+    assert_eq!(["s0", "s209"].map(|user| score(&class, "hw1", user)), [Some((8, false)); 2]);
+}

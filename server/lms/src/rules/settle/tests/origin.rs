@@ -1,0 +1,165 @@
+//! Nothing automatic replaces a person's score, and feedback changes neither a score nor its origin.
+
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1::{self, GradingPolicy, ItemKind};
+
+use super::{both, rubric_by_tests};
+use crate::fixture::{Class, HOUR_MS};
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::grading::rubrics::fixture::criterion;
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
+use crate::rules::settle::fixture::{apply, comment, daily, mark, new_rubric, rerun, score, set_grade, stored};
+
+fn upload(class: &mut Class, users: &[&str], points: Option<i64>) {
+    let row = |user: &&str| v1::StudentFeedback {
+        user: (*user).into(),
+        attempt: 1,
+        base_revision: stored(class, "hw1", user).map_or(0, |grade| grade.revision),
+        score: points.map(|points| points * POINT),
+        feedback: Some("Count again.".into()),
+        ..Default::default()
+    };
+    let students = users.iter().map(row).collect();
+    let request =
+        v1::GiveFeedbackRequest { course: "cs101".into(), assignment: "hw1".into(), students, ..Default::default() };
+    class.world.run::<v1::GiveFeedbackResponse>("ines", Body::GiveFeedback(request)).unwrap();
+}
+
+fn points_and_feedback(class: &Class, slug: &str) -> (i64, String) {
+    let grade = stored(class, slug, "ada").unwrap();
+    (grade.entered_score / POINT, grade.feedback)
+}
+
+#[test]
+fn feedback_leaves_score_with_tests() {
+    let routes: [fn(&mut Class); 3] = [
+        |class| comment(class, "hw1", "ada", "Count again."),
+        |class| upload(class, &["ada"], None),
+        |class| upload(class, &["ada"], Some(3)),
+    ];
+    for route in routes {
+        for mut checked in [CheckFixture::new(graded()), rubric_by_tests().0] {
+            checked.submit("ada", "3");
+            checked.check_all();
+            route(&mut checked.class);
+            checked.submit("ada", "10");
+            checked.check_all();
+            assert_eq!(points_and_feedback(&checked.class, "hw1"), (10, "Count again.".into()));
+        }
+    }
+}
+
+#[test]
+fn comment_leaves_criterion_with_tests() {
+    let (mut checked, settings) = rubric_by_tests();
+    checked.submit("ada", "3");
+    checked.check_all();
+    mark(&mut checked.class, "hw1", "tests", 3, "Count again.");
+    rerun(&mut checked, settings, 8);
+    assert_eq!(score(&checked.class, "hw1", "ada"), Some((8, false)));
+}
+
+#[test]
+fn rerun_leaves_typed_total_alone() {
+    for points in [7, 10] {
+        for (mut checked, settings) in [(CheckFixture::new(graded()), graded()), rubric_by_tests()] {
+            checked.submit("ada", "7");
+            checked.check_all();
+            set_grade(&mut checked.class, "hw1", "ada", 1, points, false);
+            rerun(&mut checked, settings, 9);
+            assert_eq!(score(&checked.class, "hw1", "ada"), Some((points, false)));
+        }
+    }
+}
+
+#[test]
+fn tested_criterion_follows_its_points() {
+    let (mut checked, _) = rubric_by_tests();
+    checked.submit("ada", "6");
+    checked.check_all();
+    for points in [5, 10] {
+        apply(&mut checked.class, |class| new_rubric(class, vec![criterion("tests", points, v1::Scoring::One, &[])]));
+        assert_eq!(score(&checked.class, "hw1", "ada"), Some((points * 6 / 10, false)));
+    }
+}
+
+#[test]
+fn feedback_leaves_score_with_quiz() {
+    let mut exam = Exam::new();
+    exam.take("ada", &[chosen(&[1])]);
+    comment(&mut exam.class, "q1", "ada", "Try again.");
+    exam.take("ada", &[chosen(&[2])]);
+    assert_eq!(points_and_feedback(&exam.class, "q1"), (2, "Try again.".into()));
+}
+
+#[test]
+fn comment_or_raise_on_essay_keeps_higher_typed_score() {
+    let mut exam = Exam::new();
+    add_items(&mut exam.class, vec![item(ItemKind::Essay)]).unwrap();
+    exam.set(settings(vec![single(1), single(6)])).unwrap();
+    exam.take("ada", &[chosen(&[1]), typed("Because.")]);
+    mark(&mut exam.class, "q1", "item-6", 1, "");
+    set_grade(&mut exam.class, "q1", "ada", 1, 4, false);
+    for points in [1, 2] {
+        mark(&mut exam.class, "q1", "item-6", points, "Say more.");
+        assert_eq!(score(&exam.class, "q1", "ada"), Some((4, false)));
+    }
+}
+
+#[test]
+fn each_attempt_of_averaged_quiz_pays_for_itself() {
+    for (level, expected) in [(10, POINT), (11, 3 * POINT / 2)] {
+        let mut exam = Exam::new();
+        exam.class.world.set_feature_level(level);
+        exam.set(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..settings(vec![single(1)]) }).unwrap();
+        exam.change_assignment(|it| it.lock_at_ms = None);
+        exam.class.set_policy(daily(50, 0)).unwrap();
+        exam.take("ada", &[chosen(&[2])]);
+        exam.advance_time(3 * HOUR_MS);
+        exam.take("ada", &[chosen(&[2])]);
+        let grade = stored(&exam.class, "q1", "ada").unwrap();
+        assert_eq!(grade.entered_score - grade.points_deducted, expected);
+    }
+}
+
+#[test]
+fn commented_score_for_missing_work_still_ends() {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    class.set_policy(GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
+    class.advance(3 * HOUR_MS);
+    comment(&mut class, "hw1", "ada", "Please send it.");
+    class.submit("ada", "hw1", "late", "").unwrap();
+    assert_eq!(score(&class, "hw1", "ada"), None);
+}
+
+#[test]
+fn uploaded_feedback_keeps_team_grade_shared() {
+    for points in [None, Some(7)] {
+        let mut class = Class::new();
+        class.team_up();
+        class.submit_as_team("hw1");
+        set_grade(&mut class, "hw1", "ada", 1, 6, false);
+        upload(&mut class, &["ada", "bob"], points);
+        set_grade(&mut class, "hw1", "ada", 1, 9, false);
+        assert_eq!(both(&class), [(9, false); 2]);
+    }
+}
+
+/// The curve skips Ada while she is excused, so the members' scores differ.
+#[test]
+fn feedback_or_raise_lowers_no_teammate() {
+    let mut class = Class::new();
+    class.team_up();
+    class.submit_as_team("hw1");
+    set_grade(&mut class, "hw1", "ada", 1, 6, false);
+    class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..Default::default() });
+    class.curve("hw1", 3);
+    comment(&mut class, "hw1", "ada", "Good teamwork.");
+    assert_eq!(stored(&class, "hw1", "bob").unwrap().feedback, "Good teamwork.");
+    for (given, bob) in [(7, 9), (5, 5)] {
+        set_grade(&mut class, "hw1", "ada", 1, given, false);
+        assert_eq!(both(&class), [(given, false), (bob, false)]);
+    }
+}

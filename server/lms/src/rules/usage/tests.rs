@@ -1,0 +1,161 @@
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1;
+
+use super::*;
+use crate::fixture::{Class, HOUR_MS};
+
+fn used(class: &Class, who: &str) -> u64 {
+    read(&class.world.store, &class.course_id, who).unwrap().bytes
+}
+
+/// Returns the bytes used by Ada and by the whole course.
+fn ada_and_course_bytes(class: &Class) -> (u64, u64) {
+    (used(class, &class.ada), used(class, NO_ID))
+}
+
+fn class() -> Class {
+    let mut class = Class::new();
+    class.assignment("hw1", 10, |_| {});
+    class
+}
+
+fn save(class: &mut Class, text: &str, base_revision: u64) -> std::result::Result<v1::SaveDraftResponse, String> {
+    let request = v1::SaveDraftRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        text: text.into(),
+        base_revision,
+        ..v1::SaveDraftRequest::default()
+    };
+    class.world.run("ada", Body::SaveDraft(request))
+}
+
+fn ask(class: &mut Class, who: &str, title: &str, body: &str) -> std::result::Result<v1::CreateThreadResponse, String> {
+    let request = v1::CreateThreadRequest {
+        course: "cs101".into(),
+        title: title.into(),
+        body: body.into(),
+        ..v1::CreateThreadRequest::default()
+    };
+    class.world.run(who, Body::CreateThread(request))
+}
+
+#[test]
+fn student_text_is_charged_to_student_and_course() {
+    let mut class = class();
+    let submit = v1::SubmitRequest {
+        course: "cs101".into(),
+        assignment: "hw1".into(),
+        text: "ten bytes!".into(),
+        comment: "and five".into(),
+        ..v1::SubmitRequest::default()
+    };
+    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(submit)).unwrap();
+    assert_eq!(ada_and_course_bytes(&class), (18, 18));
+    ask(&mut class, "ada", "Why", "Because").unwrap();
+    assert_eq!(ada_and_course_bytes(&class), (28, 28));
+    let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "So".into() };
+    class.world.run::<v1::ReplyThreadResponse>("tom", Body::ReplyThread(reply)).unwrap();
+    assert_eq!(ada_and_course_bytes(&class), (28, 30), "staff replies count only towards the course");
+}
+
+#[test]
+fn only_staff_see_course_usage() {
+    let mut class = class();
+    ask(&mut class, "ada", "Why", "Because").unwrap();
+    let request = v1::GetCourseRequest { course: "cs101".into() };
+    let course_for = |who: &str| {
+        class.world.query(who, |view| crate::requests::course::courses::get_course(view, &request)).unwrap()
+    };
+    assert_eq!(["ines", "tom", "ada"].map(|who| course_for(who).course.unwrap().used_bytes), [10, 10, 0]);
+}
+
+#[test]
+fn refuses_text_over_quota() {
+    let mut class = class();
+    class.change_course(|course| course.student_quota_bytes = 20);
+    class.submit("ada", "hw1", "ten bytes!", "").unwrap();
+    assert_eq!(class.submit("ada", "hw1", "eleven more", ""), Err("QUOTA_EXCEEDED".into()));
+    assert_eq!(save(&mut class, "eleven more", 0).unwrap_err(), "QUOTA_EXCEEDED");
+    assert_eq!(ask(&mut class, "ada", "Eleven", " more").unwrap_err(), "QUOTA_EXCEEDED");
+    assert_eq!(ada_and_course_bytes(&class), (10, 10));
+    class.submit("bob", "hw1", "has room", "").unwrap();
+    class.change_course(|course| course.course_quota_bytes = 20);
+    assert_eq!(class.submit("ada", "hw1", "three", ""), Err("QUOTA_EXCEEDED".into()), "the course quota is used up");
+}
+
+#[test]
+fn only_retained_draft_revisions_use_quota() {
+    let mut class = class();
+    for revision in 0..limits::DRAFT_REVISIONS + 5 {
+        save(&mut class, "ten bytes!", revision).unwrap();
+    }
+    let retained_bytes = 10 * limits::DRAFT_REVISIONS;
+    assert_eq!(ada_and_course_bytes(&class), (retained_bytes, retained_bytes));
+}
+
+#[test]
+fn announcement_uses_quota_until_deleted() {
+    let mut class = class();
+    let request = v1::CreateAnnouncementRequest {
+        course: "cs101".into(),
+        title: "New".into(),
+        body: "Words".into(),
+        sections: Vec::new(),
+    };
+    let created: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
+    assert_eq!(used(&class, NO_ID), 8);
+    let announcement_id = created.announcement.unwrap().announcement_id;
+    for (body, bytes) in [("Other words", 3 + 11 + 5), ("Few", 3 + 3 + 5)] {
+        let request = v1::UpdateAnnouncementRequest {
+            course: "cs101".into(),
+            announcement_id: announcement_id.clone(),
+            body: Some(body.into()),
+            ..v1::UpdateAnnouncementRequest::default()
+        };
+        class.world.run::<v1::UpdateAnnouncementResponse>("ines", Body::UpdateAnnouncement(request)).unwrap();
+        assert_eq!(used(&class, NO_ID), bytes, "only the original and current texts use quota");
+    }
+    let request = v1::DeleteAnnouncementRequest { course: "cs101".into(), announcement_id };
+    class.world.run::<v1::DeleteAnnouncementResponse>("ines", Body::DeleteAnnouncement(request)).unwrap();
+    assert_eq!(used(&class, NO_ID), 0);
+}
+
+#[test]
+fn feedback_may_exceed_quota() {
+    let mut class = class();
+    class.change_course(|course| course.course_quota_bytes = 5);
+    for (base_revision, feedback) in [(0, "Well argued."), (1, "Better.")] {
+        let request = v1::SetGradeRequest {
+            course: "cs101".into(),
+            assignment: "hw1".into(),
+            user: "ada".into(),
+            feedback: feedback.into(),
+            base_revision,
+            ..v1::SetGradeRequest::default()
+        };
+        class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
+        assert_eq!(ada_and_course_bytes(&class), (0, feedback.len() as u64));
+    }
+}
+
+/// The text is stored in both the late-work request and the submission.
+#[test]
+fn accepted_late_work_is_charged_twice() {
+    let mut class = class();
+    let now_ms = class.world.now_ms;
+    class.assignment("late", 10, |settings| {
+        (settings.due_at_ms, settings.lock_at_ms) = (Some(now_ms - HOUR_MS), Some(now_ms - HOUR_MS));
+    });
+    let late_request = class.submit("ada", "late", "ten bytes!", "").unwrap().extension_request.unwrap();
+    assert_eq!(ada_and_course_bytes(&class), (10, 10));
+    let request = v1::DecideExtensionRequestRequest {
+        course: "cs101".into(),
+        request_id: late_request.request_id,
+        accept: true,
+        ..v1::DecideExtensionRequestRequest::default()
+    };
+    let body = Body::DecideExtensionRequest(request);
+    class.world.run::<v1::DecideExtensionRequestResponse>("ines", body).unwrap();
+    assert_eq!(ada_and_course_bytes(&class), (20, 20));
+}

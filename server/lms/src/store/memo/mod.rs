@@ -1,0 +1,222 @@
+//! Remembers the results of expensive queries on one node, until a row that they read changes.
+//!
+//! A result is always the one that the caller's snapshot would give. Commands never use memos, because an `Overlay` has
+//! none.
+//!
+//! Reads and changes are compared by *scope*: a table and the first zero, one or two ids of a key. A write notes the
+//! index at which its scopes change before it becomes visible. A result that was calculated at index `i` is therefore
+//! valid for a reader at index `j` if none of its scopes has changed after `min(i, j)`.
+
+use std::any::{Any, TypeId};
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::sync::atomic::{self, AtomicU64};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
+
+use lru::LruCache;
+
+use crate::store::keys::ID_BYTES;
+use crate::store::overlay::Change;
+use crate::store::refusal::Result;
+use crate::store::tables::Table;
+use crate::store::{Order, Rows, Store, StoreResult, prefix_end};
+
+/// The approximate size of all results together.
+const CAPACITY_BYTES: usize = 48 << 20;
+/// The approximate size of an entry without its result and scopes.
+const ENTRY_BYTES: usize = 256;
+/// The number of changed scopes in each of the two generations of [`Changes`].
+const SCOPES_PER_GENERATION: usize = 100_000;
+/// The lengths of the key prefixes that are scopes, longest first.
+const SCOPE_BYTES: [usize; 3] = [2 * ID_BYTES, ID_BYTES, 0];
+/// Tables that change too often to be worth tracking. A result that reads one of them isn't remembered.
+const UNTRACKED: [Table; 14] = [
+    Table::Audit,
+    Table::ChunkHolds,
+    Table::Chunks,
+    Table::Cluster,
+    Table::DraftRevisions,
+    Table::Drafts,
+    Table::Idempotency,
+    Table::OutcomeRounds,
+    Table::Pledges,
+    Table::PledgesById,
+    Table::Schedule,
+    Table::UploadChunks,
+    Table::Uploads,
+    Table::Usage,
+];
+
+/// The hash of a table and a key prefix. A collision only causes a needless calculation.
+type Scope = u64;
+
+fn scope(table: Table, prefix: &[u8]) -> Scope {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one((table, prefix))
+}
+
+/// A result that can be remembered.
+pub(crate) trait Memo: Any + Send + Sync {
+    /// Returns the approximate memory that the result occupies.
+    fn bytes(&self) -> usize;
+}
+
+/// A node's remembered results.
+pub struct Memos {
+    changes: RwLock<Changes>,
+    entries: Mutex<Entries>,
+}
+
+/// The index at which each scope last changed. The older generation is dropped when the newer one is full.
+#[derive(Default)]
+struct Changes {
+    newer: HashMap<Scope, u64>,
+    older: HashMap<Scope, u64>,
+    /// The last index in `older`.
+    older_until: u64,
+    /// Any scope may have changed up to this index.
+    forgotten_until: u64,
+}
+
+struct Entries {
+    by_key: LruCache<(TypeId, Vec<u8>), Arc<Entry>>,
+    bytes: usize,
+}
+
+struct Entry {
+    result: Arc<dyn Any + Send + Sync>,
+    scopes: Vec<Scope>,
+    feature_level: u32,
+    /// The latest index at which the result is known to be right.
+    index: AtomicU64,
+    bytes: usize,
+}
+
+impl Default for Memos {
+    fn default() -> Self {
+        Self { changes: RwLock::default(), entries: Mutex::new(Entries { by_key: LruCache::unbounded(), bytes: 0 }) }
+    }
+}
+
+impl Memos {
+    /// Notes the changes up to `index`. Call this before readers can see them.
+    pub fn before_write(&self, changes: &[Change], index: u64) {
+        let mut known = self.changes.write().unwrap_or_else(PoisonError::into_inner);
+        for Change { table, key, .. } in changes.iter().filter(|change| !UNTRACKED.contains(&change.table)) {
+            for prefix in SCOPE_BYTES.iter().filter_map(|length| key.get(..*length)) {
+                known.newer.insert(scope(*table, prefix), index);
+            }
+        }
+        if known.newer.len() >= SCOPES_PER_GENERATION {
+            known.older = std::mem::take(&mut known.newer);
+            known.forgotten_until = std::mem::replace(&mut known.older_until, index);
+        }
+    }
+
+    fn is_unchanged_after(&self, scopes: &[Scope], index: u64) -> bool {
+        let known = self.changes.read().unwrap_or_else(PoisonError::into_inner);
+        let last_change = |scope: &Scope| known.newer.get(scope).or_else(|| known.older.get(scope)).copied();
+        known.forgotten_until <= index && scopes.iter().filter_map(last_change).all(|changed| changed <= index)
+    }
+
+    fn get<T: Memo>(&self, key: &[u8], feature_level: u32, applied: u64) -> Option<Arc<T>> {
+        let key = (TypeId::of::<T>(), key.to_vec());
+        let entry = Arc::clone(self.entries.lock().unwrap_or_else(PoisonError::into_inner).by_key.get(&key)?);
+        let index = entry.index.load(atomic::Ordering::SeqCst).min(applied);
+        if entry.feature_level != feature_level || !self.is_unchanged_after(&entry.scopes, index) {
+            return None;
+        }
+        // A result that is in use then outlives the generations of changes.
+        entry.index.fetch_max(applied, atomic::Ordering::SeqCst);
+        Arc::clone(&entry.result).downcast().ok()
+    }
+
+    fn insert<T: Memo>(&self, key: &[u8], result: Arc<T>, mut scopes: Vec<Scope>, feature_level: u32, applied: u64) {
+        scopes.sort_unstable();
+        scopes.dedup();
+        scopes.shrink_to_fit();
+        if !self.is_unchanged_after(&scopes, applied) {
+            return;
+        }
+        let bytes = ENTRY_BYTES + result.bytes() + size_of_val(scopes.as_slice());
+        let entry = Entry { result, scopes, feature_level, index: AtomicU64::new(applied), bytes };
+        let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
+        let replaced = entries.by_key.put((TypeId::of::<T>(), key.to_vec()), Arc::new(entry));
+        entries.bytes = entries.bytes + bytes - replaced.map_or(0, |entry| entry.bytes);
+        while entries.bytes > CAPACITY_BYTES
+            && let Some((_, oldest)) = entries.by_key.pop_lru()
+        {
+            entries.bytes -= oldest.bytes;
+        }
+    }
+}
+
+/// Returns the result of `calculate`, from memory if no row that it read has changed.
+///
+/// `calculate` must read only through the store that it is given. Its other inputs, such as the time, must be in `key`
+/// or be checked by `is_usable`.
+pub(crate) fn remember<T: Memo>(
+    store: &dyn Store,
+    key: &[u8],
+    is_usable: impl FnOnce(&T) -> bool,
+    calculate: impl FnOnce(&dyn Store) -> Result<T>,
+) -> Result<Arc<T>> {
+    let Some((memos, applied)) = store.memos() else { return calculate(store).map(Arc::new) };
+    let feature_level = store.feature_level()?;
+    if let Some(result) = memos.get::<T>(key, feature_level, applied)
+        && is_usable(&result)
+    {
+        return Ok(result);
+    }
+    let tracker = Tracker { store, feature_level, scopes: RefCell::new(Some(Vec::new())) };
+    let result = Arc::new(calculate(&tracker)?);
+    if let Some(scopes) = tracker.scopes.into_inner() {
+        memos.insert(key, Arc::clone(&result), scopes, feature_level, applied);
+    }
+    Ok(result)
+}
+
+/// A store that notes the scopes of its reads.
+struct Tracker<'a> {
+    store: &'a dyn Store,
+    feature_level: u32,
+    /// `None` once an untracked table was read.
+    scopes: RefCell<Option<Vec<Scope>>>,
+}
+
+impl Tracker<'_> {
+    /// Notes the narrowest scope of `key` whose prefix `covers_read`.
+    fn note(&self, table: Table, key: &[u8], covers_read: impl Fn(&[u8]) -> bool) {
+        let mut scopes = self.scopes.borrow_mut();
+        if UNTRACKED.contains(&table) {
+            *scopes = None;
+        } else if let Some(scopes) = scopes.as_mut() {
+            let prefix = SCOPE_BYTES.iter().filter_map(|length| key.get(..*length)).find(|prefix| covers_read(prefix));
+            scopes.push(scope(table, prefix.unwrap_or_default()));
+        }
+    }
+}
+
+impl Store for Tracker<'_> {
+    fn get(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
+        self.note(table, key, |_| true);
+        self.store.get(table, key)
+    }
+
+    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> StoreResult<()> {
+        self.note(table, key, |_| true);
+        self.store.visit_value(table, key, visit)
+    }
+
+    fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
+        self.note(table, from, |prefix| to.zip(prefix_end(prefix)).is_some_and(|(to, end)| to <= end.as_slice()));
+        self.store.range(table, from, to, order, limit)
+    }
+
+    fn feature_level(&self) -> StoreResult<u32> {
+        Ok(self.feature_level)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,4 @@
+//! Tests that span the whole domain.
+
+mod class_size;
+mod leaks;

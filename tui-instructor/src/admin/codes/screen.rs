@@ -1,0 +1,134 @@
+//! The screen that shows newly issued one-time codes. The codes can't be displayed again later.
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::keys::{CODES_SCOPE, SAVE_CODES};
+use crate::admin::codes::command::{NO_CODES, describe_skipped, to_csv};
+use crate::app::effects::Message;
+use crate::app::model::Model;
+use crate::app::program::{Cx, Instructor};
+use crate::legacy::form;
+use crate::ui::keys::COPY_CODE;
+use crate::ui::labels;
+use crate::ui::table_file::Export;
+
+/// The warning displayed above the codes.
+const SHOWN_ONCE_WARNING: &str =
+    "The codes are shown only once. Press S to save them to a file that only you can read.";
+
+/// Lists newly issued one-time codes, and lets the user copy or save them.
+pub struct CodesScreen {
+    name: String,
+    codes: Vec<v1::IssuedCode>,
+    table: Table<v1::IssuedCode>,
+    /// A note that explains why some people got no code.
+    skipped_note: Option<String>,
+    /// True once the user has copied a code or opened the form that saves the codes.
+    exported: bool,
+}
+
+impl CodesScreen {
+    /// Creates the screen, titled with the person's username if there is exactly one code.
+    pub fn from_response(response: v1::IssueCodesResponse) -> Self {
+        let name = match &*response.codes {
+            [code] => labels::username(code.person.as_ref()),
+            _ => "people".into(),
+        };
+        Self::new(&name, response)
+    }
+
+    /// Creates the screen. `name` is usually a course's name. It appears in the heading and in the suggested file name.
+    pub fn new(name: &str, response: v1::IssueCodesResponse) -> Self {
+        let skipped_note = describe_skipped(&response);
+        let key = |code: &v1::IssuedCode| labels::username(code.person.as_ref());
+        let mut table = Table::new(columns(), key, NO_CODES);
+        table.set_rows(response.codes.clone());
+        Self { name: name.to_owned(), codes: response.codes, table, skipped_note, exported: false }
+    }
+}
+
+impl Screen<Instructor> for CodesScreen {
+    fn scope(&self) -> &'static Scope {
+        &CODES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "codes".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        let empty = matches!(*action, SAVE_CODES | COPY_CODE) && self.codes.is_empty();
+        empty.then(|| "No codes were created.".into())
+    }
+
+    fn opened(&mut self, _cx: &mut Cx<'_>) {}
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            SAVE_CODES => {
+                self.exported = true;
+                cx.push(form::save_as(
+                    "Save the codes",
+                    &format!("codes-{}.csv", self.name),
+                    Export::Codes,
+                    to_csv(&self.codes),
+                ));
+            }
+            COPY_CODE => {
+                if let Some(code) = self.table.selected() {
+                    self.exported = true;
+                    cx.kit(KitWork::Copy(code.code.clone()));
+                    cx.toast(Tone::Plain, format!("Code of {} copied.", labels::name(code.person.as_ref())));
+                }
+            }
+            _ => return self.table.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.table)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.table)
+    }
+
+    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
+
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        let unsaved = || Unsaved::Typed("these codes, which are shown only once".into());
+        (!self.codes.is_empty() && !self.exported).then(unsaved)
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &format!("One-time codes: {}", self.name), true);
+        let warning = (!self.codes.is_empty()).then_some(SHOWN_ONCE_WARNING);
+        let notice = warning.into_iter().chain(self.skipped_note.as_deref()).collect::<Vec<_>>().join(" ");
+        let below = canvas.header(inner, text::wrapped(&notice, inner.width, canvas.ctx.theme.warn));
+        self.table.view(below, canvas, true);
+    }
+}
+
+fn columns() -> Vec<Column<v1::IssuedCode>> {
+    type Row = v1::IssuedCode;
+    vec![
+        Column::new("name", Width::Fill(1), |code: &Row, _| Line::raw(labels::name(code.person.as_ref())))
+            .drop_order(2),
+        Column::new("username", Width::Fixed(12), |code: &Row, _| Line::raw(labels::username(code.person.as_ref()))),
+        Column::new("one-time code", Width::Fixed(19), |code: &Row, ctx| {
+            Line::styled(code.code.clone(), ctx.theme.accent)
+        }),
+        Column::new("works until", Width::Fixed(17), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms)))
+            .drop_order(1),
+    ]
+}

@@ -1,0 +1,4 @@
+//! Verifying students' receipts, and the keys that sign them.
+
+pub mod args;
+pub mod command;

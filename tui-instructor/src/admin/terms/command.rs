@@ -1,0 +1,74 @@
+//! The `term` subcommands, which manage the academic terms that all courses share.
+
+use lectern_cli::json;
+use lectern_proto::v1;
+use lectern_session::{Result, Session, pages};
+use lectern_text::{self as text, zone};
+use serde_json::json;
+
+use crate::admin::terms::args::{TermCommand, TermDates};
+use crate::ui::dates;
+
+pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
+    match command {
+        TermCommand::Create { name, dates } => {
+            let request =
+                v1::CreateTermRequest { name, starts_at_ms: parse_start(&dates)?, ends_at_ms: parse_end(&dates)? };
+            show(&session.call(request).await?.term.unwrap_or_default(), session)
+        }
+        TermCommand::Update { term, name, dates } => {
+            let before = list(session).await?.into_iter().find(|it| it.term_id == term || has_name(it, &term));
+            let before = before.unwrap_or_else(|| v1::Term { name: term.clone(), ..Default::default() });
+            let request = v1::UpdateTermRequest {
+                term,
+                name: name.unwrap_or(before.name),
+                starts_at_ms: parse_start(&dates)?.or(before.starts_at_ms),
+                ends_at_ms: parse_end(&dates)?.or(before.ends_at_ms),
+            };
+            show(&session.call(request).await?.term.unwrap_or_default(), session)
+        }
+        TermCommand::Delete { term } => {
+            session.call(v1::DeleteTermRequest { term: term.clone() }).await?;
+            session.show(json!({"deleted": term}), || format!("Deleted term {}.", text::clean(&term)))
+        }
+        TermCommand::List => {
+            let mut terms = list(session).await?;
+            terms.sort_by_key(|term| std::cmp::Reverse(term.starts_at_ms));
+            session.show(json::list("terms", terms.iter().map(json::term).collect()), || {
+                let rows = terms.iter().map(|term| {
+                    vec![
+                        term.name.clone(),
+                        text::optional_time(term.starts_at_ms),
+                        text::optional_time(term.ends_at_ms),
+                    ]
+                });
+                text::table(&["term", "starts", "ends"], rows, "No terms yet.")
+            })
+        }
+    }
+}
+
+fn has_name(term: &v1::Term, name: &str) -> bool {
+    term.name.to_lowercase() == name.to_lowercase()
+}
+
+async fn list(session: &Session) -> Result<Vec<v1::Term>> {
+    pages::all(session, |page_token| v1::ListTermsRequest { page_token, ..Default::default() }).await
+}
+
+/// Parses the term's start date. A date without a time means the start of that day.
+fn parse_start(dates: &TermDates) -> Result<Option<i64>> {
+    dates.starts.as_deref().map(|typed| dates::parse_start(typed, &zone::current())).transpose()
+}
+
+/// Parses the term's end date. A date without a time means the end of that day.
+fn parse_end(dates: &TermDates) -> Result<Option<i64>> {
+    dates.ends.as_deref().map(|typed| dates::parse(typed, &zone::current())).transpose()
+}
+
+fn show(term: &v1::Term, session: &Session) -> Result<()> {
+    session.show(json::term(term), || {
+        let (starts, ends) = (text::optional_time(term.starts_at_ms), text::optional_time(term.ends_at_ms));
+        format!("{}: {starts} to {ends}", text::clean(&term.name))
+    })
+}

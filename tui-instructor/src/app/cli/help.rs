@@ -1,0 +1,78 @@
+//! The groups, aliases and examples of `--help`.
+
+use lectern_tui_kit::guide::Help;
+
+pub const HELP: Help = Help {
+    groups: &[
+        (
+            "Weekly",
+            &["next", "submission", "grade", "thread", "announcement", "extend", "late-work", "regrade", "attendance"],
+        ),
+        ("Content", &["course", "assignment", "rubric", "test", "quiz", "question", "material", "module"]),
+        ("People", &["roster", "section", "team", "join-code", "grader"]),
+        ("Grading", &["gradebook", "comment", "feedback", "mastery", "similar", "receipt"]),
+        ("Rule", &["policy", "group", "late", "allowance", "column", "result", "admission", "outage"]),
+        ("Overview", &["status", "notification", "calendar", "search", "audit"]),
+        (
+            "Account",
+            &["connect", "activate", "sign-in", "sign-out", "whoami", "password", "time-zone", "mail", "token"],
+        ),
+        ("Administrator", &["account", "term", "gate"]),
+        ("Shell", &["watch", "keys", "completions", "man"]),
+    ],
+    aliases: &[
+        ("course", &["courses"]),
+        ("assignment", &["assignments"]),
+        ("material", &["materials"]),
+        ("grade", &["grades"]),
+        ("quiz", &["quizzes", "exam"]),
+        ("test", &["tests"]),
+        ("submission", &["submissions"]),
+        ("announcement", &["announcements"]),
+        ("notification", &["notifications"]),
+        ("team", &["teams"]),
+        ("next", &["todo"]),
+        ("thread", &["threads", "forum", "tutor"]),
+        ("roster", &["people", "students"]),
+        ("question", &["questions"]),
+        ("account", &["user"]),
+    ],
+    examples: include_str!("examples.txt"),
+};
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+    use lectern_tui_kit::testkit::{check_help, check_released_commands, resolve};
+
+    use crate::app::cli::Cli;
+
+    #[test]
+    fn help_is_complete_and_examples_parse() {
+        check_help(Cli::command(), &super::HELP);
+    }
+
+    #[test]
+    fn released_names_are_aliases() {
+        check_released_commands(&Cli::command(), concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/released").as_ref());
+    }
+
+    #[test]
+    fn everyday_guesses_work() {
+        let mut program = Cli::command();
+        for (guess, command) in [
+            ("login ada", "sign-in"),
+            ("tests show cs101/hw1", "test show"),
+            ("people list cs101", "roster list"),
+            ("tutor list cs101", "thread list"),
+            ("grades list cs101", "grade list"),
+            ("assignment delete cs101/hw1", "assignment delete"),
+            ("module remove cs101 one", "module delete"),
+            ("assignment update cs101/hw1 --unlock +1d --lock +2d", "assignment edit"),
+            ("extend set cs101/hw1 --student ada --unlock +1d --lock +2d", "extend set"),
+            ("extend deny cs101/hw1 ada", "extend decline"),
+        ] {
+            assert_eq!(resolve(&mut program, guess), command);
+        }
+    }
+}

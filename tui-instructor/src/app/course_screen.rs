@@ -1,0 +1,362 @@
+//! The course screen. Each tab holds a section. A section is a separate screen, created when its tab is first shown.
+
+use std::cell::Cell;
+
+use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
+use lectern_cli::courses::course::{describe_storage, is_nearly_full};
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::operation::{Live, LiveData};
+use lectern_tui_kit::program::KitAnswer;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Screen, Unsaved};
+use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
+use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
+use lectern_tui_kit::text;
+use ratatui::layout::{Position, Rect};
+use ratatui::text::{Line, Span};
+
+use crate::admin::audit::screen::Audit;
+use crate::app::effects::Message;
+use crate::app::model::{Cache, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
+use crate::assignments::assignment::screen::Assignments;
+use crate::courses::course;
+use crate::courses::materials::screen::Materials;
+use crate::deadlines::late_work::screen::Requests;
+use crate::deadlines::outages::screen::Outages;
+use crate::legacy::listing::screen_of;
+use crate::legacy::section_filter::BySection;
+use crate::people::roster::screen::People;
+use crate::results::gradebook::screen::GradebookSection;
+use crate::ui::keys::{
+    ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE,
+};
+
+/// The sections of the course screen, in tab order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// The list of assignments.
+    Assignments,
+    /// The roster.
+    People,
+    /// Modules and materials.
+    Materials,
+    /// Threads with students' questions.
+    Threads,
+    /// Announcements from the staff.
+    Announcements,
+    /// The grades of all students.
+    Gradebook,
+    /// Late-work requests.
+    Requests,
+    /// The audit log.
+    Audit,
+}
+
+impl Section {
+    /// All sections, in tab order.
+    pub const ALL: [Self; 8] = [
+        Self::Assignments,
+        Self::People,
+        Self::Materials,
+        Self::Threads,
+        Self::Announcements,
+        Self::Gradebook,
+        Self::Requests,
+        Self::Audit,
+    ];
+
+    fn short_name(self) -> &'static str {
+        match self {
+            Self::Assignments => "Work",
+            Self::People => "People",
+            Self::Materials => "Material",
+            Self::Threads => "Threads",
+            Self::Announcements => "Announce",
+            Self::Gradebook => "Grades",
+            Self::Requests => "Requests",
+            Self::Audit => "Audit",
+        }
+    }
+
+    /// Returns the section's full name. The name appears on wide tabs, and the user can type it to jump to the section.
+    pub fn long_name(self) -> &'static str {
+        match self {
+            Self::Assignments => "Assignments",
+            Self::People => "People",
+            Self::Materials => "Materials",
+            Self::Threads => "Threads",
+            Self::Announcements => "Announcements",
+            Self::Gradebook => "Gradebook",
+            Self::Requests => "Requests",
+            Self::Audit => "Audit",
+        }
+    }
+}
+
+/// Shows a course as a row of tabs above the active section.
+pub struct CourseScreen {
+    slug: String,
+    course: Live<course::Course>,
+    active_tab: usize,
+    open_threads_only: bool,
+    /// Where each tab was drawn, for the mouse.
+    tab_areas: [Cell<Rect>; 8],
+    sections: [Option<Box<dyn Screen<Instructor>>>; 8],
+}
+
+impl CourseScreen {
+    /// Creates the screen, with `section` as the active tab.
+    pub fn new(slug: &str, section: Section) -> Self {
+        let active_tab = Section::ALL.iter().position(|other| *other == section).unwrap_or(0);
+        Self {
+            slug: slug.to_owned(),
+            course: Live::new(course::Course::of(slug)),
+            active_tab,
+            open_threads_only: false,
+            tab_areas: Default::default(),
+            sections: Default::default(),
+        }
+    }
+
+    /// Creates the screen with the list of unanswered threads.
+    pub fn open_threads(slug: &str) -> Self {
+        Self { open_threads_only: true, ..Self::new(slug, Section::Threads) }
+    }
+
+    fn create_section(&self, section: Section, model: &Model) -> Box<dyn Screen<Instructor>> {
+        let slug = self.slug.as_str();
+        let id = model.course_id(slug).map(ToOwned::to_owned);
+        match section {
+            Section::Assignments => Box::new(ListingScreen::new(BySection::new(Assignments::new(slug), slug))),
+            Section::People => Box::new(screen_of(People { course: slug.to_owned() })),
+            Section::Materials => Box::new(screen_of(Materials { course: slug.to_owned() })),
+            Section::Threads => Box::new(ListingScreen::new(BySection::new(
+                Threads::new(slug, id, Role::Staff, &THREADS_SCOPE).open_only(self.open_threads_only),
+                slug,
+            ))),
+            Section::Announcements => Box::new(ListingScreen::new(BySection::new(
+                Announcements::new(slug, id, Role::Staff, &ANNOUNCEMENTS_SCOPE),
+                slug,
+            ))),
+            Section::Gradebook => Box::new(GradebookSection::new(slug)),
+            Section::Requests => Box::new(screen_of(Requests::new(slug))),
+            Section::Audit => Box::new(screen_of(Audit { course: slug.to_owned() })),
+        }
+    }
+
+    /// Switches to the tab at `index`, wrapping around. The first visit creates the section and loads its data.
+    fn show(&mut self, index: usize, cx: &mut Cx<'_>) {
+        self.active_tab = index % Section::ALL.len();
+        if self.sections[self.active_tab].is_none() {
+            let mut section = self.create_section(Section::ALL[self.active_tab], cx.model);
+            section.opened(cx);
+            self.sections[self.active_tab] = Some(section);
+        }
+    }
+
+    fn section(&self) -> Option<&dyn Screen<Instructor>> {
+        self.sections[self.active_tab].as_deref()
+    }
+
+    fn section_mut(&mut self) -> Option<&mut Box<dyn Screen<Instructor>>> {
+        self.sections[self.active_tab].as_mut()
+    }
+
+    fn view_tabs(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        let width = |name: fn(Section) -> &'static str, gap: &str| {
+            Section::ALL.iter().map(|section| text::width(name(*section)) + 3 + gap.len()).sum::<usize>()
+        };
+        let available = usize::from(area.width);
+        let (name, gap): (fn(Section) -> &'static str, &str) = if width(Section::long_name, " ") <= available {
+            (Section::long_name, " ")
+        } else {
+            (Section::short_name, "")
+        };
+        let mut spans = Vec::new();
+        let mut tab = Rect { width: 0, ..area };
+        let numbers_only = width(name, gap) > available;
+        for (index, section) in Section::ALL.into_iter().enumerate() {
+            let is_active = index == self.active_tab;
+            let style = if is_active { theme.selected } else { theme.dim };
+            let label = match (numbers_only, is_active) {
+                (true, false) => format!(" {} ", index + 1),
+                _ => format!(" {} {}{gap}", index + 1, name(section)),
+            };
+            tab = Rect { x: tab.right(), width: u16::try_from(label.len()).unwrap_or(0), ..area };
+            self.tab_areas[index].set(tab);
+            spans.push(Span::styled(label, style));
+        }
+        canvas.line(area, Line::from(spans));
+    }
+}
+
+impl Screen<Instructor> for CourseScreen {
+    fn scope(&self) -> &'static Scope {
+        self.section().map_or(&ASSIGNMENTS_SCOPE, Screen::scope)
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.slug.clone()
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        if *action == COURSE_SETTINGS && !model.cache.courses.contains_key(&self.slug) {
+            return Some("The course is not loaded yet.".into());
+        }
+        self.section().and_then(|section| section.disabled(action, model))
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.show(self.active_tab, cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        if let Some(section) = self.section_mut() {
+            section.resumed(cx);
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        if let Some(index) = SECTIONS.iter().position(|section| section == action) {
+            self.show(index, cx);
+            return true;
+        }
+        match *action {
+            NEXT_SECTION => self.show(self.active_tab + 1, cx),
+            PREVIOUS_SECTION => self.show(self.active_tab + Section::ALL.len() - 1, cx),
+            SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
+            OUTAGES => cx.push(screen_of(Outages { course: self.slug.clone() })),
+            COURSE_SETTINGS => {
+                if let Some(course) = cx.model.cache.courses.get(&self.slug) {
+                    cx.push(course::form::edit(course));
+                }
+            }
+            _ => return self.section_mut().is_some_and(|section| section.act(action, cx)),
+        }
+        true
+    }
+
+    fn text_focus(&self) -> bool {
+        self.section().is_some_and(Screen::text_focus)
+    }
+
+    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
+        if let Some(section) = self.section_mut() {
+            section.key(key, cx);
+        }
+    }
+
+    fn paste(&mut self, text: &str, cx: &mut Cx<'_>) {
+        if let Some(section) = self.section_mut() {
+            section.paste(text, cx);
+        }
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
+        let tab = self.tab_areas.iter().position(|area| area.get().contains(Position::new(event.column, event.row)));
+        if let (Some(tab), MouseEventKind::Down(_)) = (tab, event.kind) {
+            return self.show(tab, cx);
+        }
+        if let Some(section) = self.section_mut() {
+            section.mouse(event, cx);
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        let mut queries = self.sections[self.active_tab].as_mut().map(|section| section.queries()).unwrap_or_default();
+        queries.push(&mut self.course);
+        queries
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        if let Some(course) = self.course.arrived() {
+            cx.model.cache.courses.insert(self.slug.clone(), course.clone());
+        }
+        for section in self.sections.iter_mut().flatten() {
+            section.answered(cx);
+        }
+    }
+
+    fn saved(&mut self) {
+        if let Some(section) = self.section_mut() {
+            section.saved();
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        // Pass the response to every open section. Sections ignore responses to requests they didn't make.
+        for section in self.sections.iter_mut().flatten() {
+            section.received(request, message.clone(), cx);
+        }
+    }
+
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+        for section in self.sections.iter_mut().flatten() {
+            section.on_kit_answer(request, answer.clone(), cx);
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        for section in self.sections.iter_mut().flatten() {
+            section.confirmed(request, cx);
+        }
+    }
+
+    fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
+        Cache::shared_data_changes(change)
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        for section in self.sections.iter_mut().flatten() {
+            section.notify(change, cx);
+        }
+    }
+
+    fn unsaved(&self, model: &Model) -> Option<Unsaved> {
+        self.sections.iter().flatten().find_map(|section| section.unsaved(model))
+    }
+
+    fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
+        self.section().and_then(|section| section.wakes_at(model, now_ms))
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let (tabs, mut below) = split_first_row(area);
+        self.view_tabs(tabs, canvas);
+        for warning in model.cache.courses.get(&self.slug).map(warnings).into_iter().flatten().flatten() {
+            let (row, rest) = split_first_row(below);
+            canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));
+            below = rest;
+        }
+        if let Some(section) = self.section() {
+            section.view(model, below, canvas);
+        }
+    }
+}
+
+/// Returns the warnings shown on every tab: the course is unpublished or completed, or its storage is nearly full.
+fn warnings(course: &v1::Course) -> [Option<String>; 2] {
+    let state_warning = match course.state() {
+        v1::CourseState::Unpublished => {
+            Some("Students cannot see this course yet. Press S to publish it in its settings.")
+        }
+        v1::CourseState::Completed => {
+            Some("This course is completed and read-only. Press S to reopen it in its settings.")
+        }
+        _ => None,
+    };
+    [state_warning.map(Into::into), Some(course).filter(|course| is_nearly_full(course)).and_then(describe_storage)]
+}
+
+/// Splits an area into its first row and the rest.
+fn split_first_row(area: Rect) -> (Rect, Rect) {
+    let row = Rect { height: area.height.min(1), ..area };
+    (row, Rect { y: area.y + row.height, height: area.height - row.height, ..area })
+}

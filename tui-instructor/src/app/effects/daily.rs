@@ -1,0 +1,188 @@
+//! Operations that each need several requests to the server. The home screen, the finder and the gradebook use them.
+
+use std::path::Path;
+
+use lectern_proto::v1;
+use lectern_session::{Session, pages};
+use lectern_text as text;
+use lectern_tui_kit::program::Reply;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::shared::{call, call_with_key, check_auth, list_all};
+
+use super::reads::PAGE_SIZE;
+use super::{Change, Env, Made, consent};
+use crate::app::model::{AssignmentRef, WorkRef};
+use crate::app::program::Instructor;
+use crate::deadlines::extensions;
+use crate::grading::{offline, submissions};
+
+/// A course's assignments and its number of pending extension requests, for the home screen.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Agenda {
+    /// The assignments, in the order of their due dates.
+    pub assignments: Vec<v1::Assignment>,
+    /// The number of undecided requests for an extension.
+    pub time_requests: u32,
+}
+
+/// The data of an assignment's charts.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Charts {
+    /// The distribution of scores.
+    pub statistics: v1::GetStatisticsResponse,
+    /// The submission times and failed tests. `None` if the server is older than version 0.3.
+    pub activity: Option<v1::GetActivityResponse>,
+}
+
+/// A course's people and materials.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Directory {
+    /// The people whom the user can see.
+    pub people: Vec<v1::Enrollment>,
+    /// The materials, in course order.
+    pub materials: Vec<v1::Material>,
+}
+
+/// A score that was typed into a cell of the gradebook.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TypedScore {
+    /// The student and the assignment.
+    pub work_ref: WorkRef,
+    /// The score before any late deduction.
+    pub score: i64,
+    /// The grade's revision when typing began.
+    pub base_revision: u64,
+    /// The student's number of attempts when typing began.
+    pub attempts: u32,
+}
+
+/// Counts a course's undecided requests for an extension. Returns 0 on an error, since older servers don't support
+/// these requests.
+pub(super) async fn pending_time_requests(session: &Session, course: &str) -> u32 {
+    let request = |page_token| v1::ListTimeRequestsRequest {
+        course: course.to_owned(),
+        pending_only: true,
+        page_size: PAGE_SIZE,
+        page_token,
+        ..Default::default()
+    };
+    let requests = pages::all(session, request).await.unwrap_or_default();
+    u32::try_from(requests.len()).unwrap_or(u32::MAX)
+}
+
+pub(super) async fn charts(
+    session: &Session,
+    hw: &AssignmentRef,
+    reply: &Reply<Instructor>,
+) -> Result<Charts, Failure> {
+    let AssignmentRef { course, assignment } = hw.clone();
+    let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
+    let statistics = call(session, request, reply).await?;
+    let activity = match session.call(v1::GetActivityRequest { course, assignment }).await {
+        Err(error) if error.is_unknown_call() || error.is_permanent_refusal() => None,
+        result => Some(check_auth(result, reply).await?),
+    };
+    Ok(Charts { statistics, activity })
+}
+
+pub(super) async fn directory(
+    session: &Session,
+    course: &str,
+    reply: &Reply<Instructor>,
+) -> Result<Directory, Failure> {
+    let people = |page_token| v1::ListEnrollmentsRequest {
+        course: course.to_owned(),
+        page_size: PAGE_SIZE,
+        page_token,
+        ..Default::default()
+    };
+    let materials = |page_token| v1::ListMaterialsRequest {
+        course: course.to_owned(),
+        page_size: PAGE_SIZE,
+        page_token,
+        ..Default::default()
+    };
+    let people = list_all(session, people, reply).await?;
+    Ok(Directory { people, materials: list_all(session, materials, reply).await? })
+}
+
+/// Sends several changes from one form in order, and stops at the first that fails.
+///
+/// If a change is refused after earlier ones succeeded, returns `Ok` with a description of the refusal. This closes the
+/// form, so the user can't repeat the earlier changes by sending it again. After a transient error, a retry is safe
+/// because it reuses the idempotency keys.
+pub(super) async fn make_several(
+    env: &Env,
+    key: &str,
+    changes: Vec<Change>,
+    reply: &Reply<Instructor>,
+) -> Result<Made, Failure> {
+    let count = changes.len();
+    for (index, change) in changes.into_iter().enumerate() {
+        let key = format!("{key}-{index}");
+        let attempt = || consent::make(env, &key, change.clone(), reply);
+        match Box::pin(reply.retry_if_closed(attempt)).await {
+            Ok(_) => {}
+            Err(failure) if index == 0 || failure.transient => return Err(failure),
+            Err(failure) => {
+                return Ok(Made::Several(Some(format!("Only {index} of {count} saved: {}", failure.sentence()))));
+            }
+        }
+    }
+    Ok(Made::Several(None))
+}
+
+/// Saves a score for the attempt that counts towards the student's grade. Keeps the existing feedback. If the late
+/// penalty was waived for that attempt, it stays waived.
+pub(super) async fn set_score(
+    session: &Session,
+    key: &str,
+    typed: TypedScore,
+    reply: &Reply<Instructor>,
+) -> Result<v1::SetGradeResponse, Failure> {
+    let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts } = typed;
+    let (attempt, grade) =
+        check_auth(submissions::command::current_attempt_and_grade(&hw, &user, session).await, reply).await?;
+    if attempt > attempts {
+        return Err(Failure::local("the student has just submitted new work"));
+    }
+    let before = grade.clone().unwrap_or_default();
+    // The score is already set. Either the user typed it into a teammate's cell, or an earlier try succeeded but its
+    // response was lost.
+    if before.revision > base_revision && before.entered_score == score && before.attempt == attempt {
+        return Ok(v1::SetGradeResponse { grade, ..Default::default() });
+    }
+    let request = v1::SetGradeRequest {
+        course: hw.course,
+        assignment: hw.assignment,
+        user,
+        score,
+        attempt,
+        base_revision,
+        waive_late: before.late_waived && before.attempt == attempt,
+        only_this_student: before.own,
+        feedback: before.feedback,
+        reason: String::new(),
+    };
+    call_with_key(session, key, request, reply).await
+}
+
+/// Excuses the students with these ids, and returns a summary.
+pub(super) async fn excuse(
+    hw: &AssignmentRef,
+    users: &[String],
+    reason: &str,
+    session: &Session,
+) -> lectern_session::Result<String> {
+    let users: Vec<&str> = users.iter().map(String::as_str).collect();
+    extensions::command::excuse(hw, &users, reason, session).await?;
+    Ok(format!("Excused {} from {}.", text::count(users.len(), "student", "students"), hw.assignment))
+}
+
+/// Saves an assignment's submissions to `dir`, and returns a summary with any warnings.
+pub(super) async fn fetch_work(hw: &AssignmentRef, dir: &Path, session: &Session) -> lectern_session::Result<String> {
+    let fetched = offline::fetch_into(hw, dir, session).await?;
+    let submissions = text::count(fetched.students, "submission", "submissions");
+    let summary = format!("Saved {submissions} and grades.csv in {}.", dir.display());
+    Ok([vec![summary], fetched.warnings].concat().join(" "))
+}

@@ -1,0 +1,19 @@
+//! What joins the features into one program: its subcommands, keys, finder and shared state.
+
+pub mod cli;
+pub mod course_screen;
+pub mod dispatch;
+pub mod effects;
+pub mod keys;
+pub mod model;
+pub mod places;
+pub mod program;
+pub mod tasks;
+
+pub use model::Model;
+pub use program::{Cx, Instructor};
+
+/// An operation of this program, and what to do when it succeeds.
+pub type Job = lectern_tui_kit::operation::Job<Instructor>;
+/// The table of the listing `L`.
+pub type Rows<L> = lectern_tui_kit::list_screen::Rows<Instructor, L>;

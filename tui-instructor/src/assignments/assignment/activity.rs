@@ -1,0 +1,58 @@
+//! Runs `assignment activity`, which shows the number of submissions per day and the tests that fail most often.
+
+use std::collections::BTreeMap;
+
+use lectern_client::Code;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Result, Session};
+use lectern_text::{self as text, dates, zone};
+use serde_json::{Value, json};
+
+/// Replaces an "unknown RPC" error with one that says the server is too old. The original error would claim that the
+/// server is unreachable. Other errors are returned unchanged.
+pub fn explain_old_server(error: Error) -> Error {
+    if !error.is_unknown_call() {
+        return error;
+    }
+    Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "this needs a server of version 0.3 or later")
+}
+
+/// Prints an assignment's activity. Days are in the user's time zone.
+pub async fn show(hw: &AssignmentRef, session: &Session) -> Result<()> {
+    let AssignmentRef { course, assignment } = hw.clone();
+    let activity = session.call(v1::GetActivityRequest { course, assignment }).await.map_err(explain_old_server)?;
+    let zone = zone::current();
+    let mut days: BTreeMap<String, u32> = BTreeMap::new();
+    for at_ms in &activity.submitted_at_ms {
+        *days.entry(dates::to_local(*at_ms, &zone).date().to_string()).or_default() += 1;
+    }
+    let tests: Vec<Value> =
+        activity.failed_tests.iter().map(|test| json!({"name": test.name, "students": test.students})).collect();
+    let value = json!({
+        "submitted": activity.submitted_at_ms.len(), "late": activity.late, "per_day": days,
+        "tested": activity.tested, "failed_tests": tests,
+    });
+    session.show(value, || {
+        let rows = days.iter().map(|(day, count)| vec![day.clone(), count.to_string()]);
+        let per_day = text::table(&["day", "submissions"], rows, "No submissions yet.");
+        if activity.tested == 0 {
+            return per_day;
+        }
+        let row = |test: &v1::FailedTest| vec![test.name.clone(), format!("{} of {}", test.students, activity.tested)];
+        let tests = text::table(&["test", "failed by"], activity.failed_tests.iter().map(row), "No failed tests.");
+        format!("{per_day}\n\n{tests}")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unknown_call_error_names_required_version() {
+        let unknown = Error::refused(Code::Unimplemented, "UNIMPLEMENTED", "no such method");
+        assert!(explain_old_server(unknown).to_string().contains("version 0.3"));
+        assert_eq!(explain_old_server(Error::usage("other")).to_string(), "other");
+    }
+}

@@ -1,0 +1,186 @@
+//! Forms for routine tasks on one or several students or assignments: duplicating an assignment, moving dates, granting
+//! more time, excusing students and downloading submissions.
+
+use jiff::Span;
+use lectern_grading::late_text::parse_length;
+use lectern_proto::v1;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::form;
+use crate::app::effects::{Change, Made};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Cx;
+use crate::assignments::assignment::duplicate::Copies;
+use crate::courses::course::form::{check_slug, zone_of};
+use crate::legacy::form::{FieldError, FormScreen};
+use crate::legacy::import::one_path;
+use crate::ui::fields::{check_number, number, reason, toggle};
+use crate::ui::labels;
+
+/// Shows the outcome of a change in a toast. Uses the summary or error message in `made` if there is one, and `done`
+/// otherwise.
+pub fn report(made: &Made, done: &str, cx: &mut Cx<'_>) {
+    match made {
+        Made::Several(Some(problem)) => cx.toast(Tone::Bad, problem),
+        Made::Summary(summary) => cx.toast(Tone::Good, summary),
+        _ => cx.toast(Tone::Good, done),
+    }
+}
+
+/// Returns the student's name if there is exactly one student, and otherwise a count such as `3 students`.
+pub fn describe_students(students: &[v1::PersonRef]) -> String {
+    match students {
+        [student] => labels::name(Some(student)),
+        _ => text::count(students.len() as u64, "student"),
+    }
+}
+
+/// Lists the slugs if there are at most three, and otherwise returns a count such as `5 assignments`.
+pub fn describe_assignments(slugs: &[String]) -> String {
+    if slugs.len() <= 3 { slugs.join(", ") } else { text::count(slugs.len() as u64, "assignment") }
+}
+
+/// Builds the form for duplicating an assignment, once or weekly.
+pub fn duplicate(source: &v1::Assignment, all: &[v1::Assignment], model: &Model) -> FormScreen {
+    let zone = zone_of(&source.course_slug, model);
+    let copies = Copies::suggest(source, all, &zone);
+    let form = Form::new([
+        Field::text("title", "Title").required().value(&copies.title),
+        Field::date("due", "Due").date_value(copies.due_at_ms, &zone),
+        Field::text("weeks", "Repeat weekly")
+            .required()
+            .value("1")
+            .hint("the number of copies, numbered and a week apart")
+            .check(check_number),
+        Field::text("slug", "Short name").required().value(&copies.slug).check(check_slug),
+        toggle("published", "Published", false),
+    ]);
+    FormScreen::new(format!("Duplicate {}", source.slug), "the copy", form, move |form| {
+        let copies = Copies {
+            source: copies.source.clone(),
+            slug: form.text("slug"),
+            title: form.text("title"),
+            due_at_ms: form.date("due"),
+            count: number(form, "weeks"),
+            published: form.toggle("published"),
+        };
+        Ok(Change::Duplicate(copies).into())
+    })
+    .note("Copies the task, files, rubric, quiz and tests. All dates move with the due date.")
+    .zone(zone)
+    .on_success(|made, cx| report(made, "", cx))
+}
+
+/// Builds the form for moving all dates of some assignments by a number of days.
+pub fn move_dates(course: &str, assignments: Vec<v1::Assignment>, model: &Model) -> FormScreen {
+    let zone = zone_of(course, model);
+    let names = describe_assignments(&assignments.iter().map(|it| it.slug.clone()).collect::<Vec<_>>());
+    let first = assignments.iter().find_map(|it| Some((it.slug.clone(), super::screen::due_at_ms(it)?)));
+    let course_zone = zone.clone();
+    let days = Field::text("days", "Days").required().hint("7 is a week later, -1 a day earlier").explain(
+        move |typed, ctx| {
+            let (slug, due) = first.as_ref()?;
+            let after = lectern_text::dates::shift(*due, Span::new().days(typed.parse::<i16>().ok()?), &ctx.zone)?;
+            Some(format!("{slug}: {} becomes {}", ctx.time(*due), ctx.time_and_zone(after)))
+        },
+    );
+    // Moving an opening date can take away work that students have begun, so it has to be asked for.
+    let form = Form::new([days, toggle("opens", "Opening date too", false), reason()]);
+    FormScreen::new(format!("Move the dates of {names}"), "this", form, move |form| {
+        let invalid = || FieldError { field: "days", message: "Type a number of days from -365 to 365.".into() };
+        let days =
+            form.text("days").parse::<i16>().ok().filter(|days| (-365..=365).contains(days)).ok_or_else(invalid)?;
+        let update = |assignment: &v1::Assignment| {
+            form::update(assignment, form.text("reason"), |it| {
+                let opens = it.unlock_at_ms.as_mut().filter(|_| form.toggle("opens"));
+                let dates = [&mut it.due_at_ms, &mut it.lock_at_ms, &mut it.regrades_until_ms];
+                for ms in dates.into_iter().flatten().chain(opens) {
+                    *ms = lectern_text::dates::shift(*ms, Span::new().days(days), &zone).unwrap_or(*ms);
+                }
+            })
+        };
+        Ok(Change::Several(assignments.iter().map(update).collect()).into())
+    })
+    .zone(course_zone)
+    .note("Moves the due and closing dates. Students with an extension keep their own dates.")
+    .on_success(move |made, cx| report(made, &format!("Moved the dates of {names}."), cx))
+}
+
+/// Builds the form for giving each of the students more time in each of the assignments.
+pub fn more_time(course: &str, slugs: Vec<String>, students: Vec<v1::PersonRef>) -> FormScreen {
+    let title = format!("Extension for {} in {}", describe_students(&students), describe_assignments(&slugs));
+    let form = Form::new([
+        Field::text("by", "More time").required().hint("such as 2d or a week; moves the due and closing dates"),
+        reason().required(),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new(title, "this", form, move |form| {
+        let seconds = parse_length(&form.text("by")).map_err(|message| FieldError { field: "by", message })?;
+        let postpone = |student: &v1::PersonRef| {
+            Change::PostponeDates(v1::PostponeDatesRequest {
+                course: course.clone(),
+                assignments: slugs.clone(),
+                user: student.user_id.clone(),
+                seconds,
+                reason: form.text("reason"),
+                ..Default::default()
+            })
+        };
+        Ok(Change::Several(students.iter().map(postpone).collect()).into())
+    })
+    .on_success(|made, cx| report(made, "Extensions saved.", cx))
+}
+
+/// Builds the form for excusing each of the students from each of the assignments.
+pub fn excuse(course: &str, slugs: Vec<String>, students: &[v1::PersonRef], why: &str) -> FormScreen {
+    let subject = format!("{} from {}", describe_students(students), describe_assignments(&slugs));
+    let note = format!("Excused work doesn't count towards the grade: {}.", slugs.join(", "));
+    let users: Vec<String> = students.iter().map(|student| student.user_id.clone()).collect();
+    let course = course.to_owned();
+    FormScreen::new(format!("Excuse {subject}"), "this", Form::new([reason().required().value(why)]), move |form| {
+        let excuse = |slug: &String| Change::Excuse {
+            hw: AssignmentRef { course: course.clone(), assignment: slug.clone() },
+            users: users.clone(),
+            reason: form.text("reason"),
+        };
+        Ok(Change::Several(slugs.iter().map(excuse).collect()).into())
+    })
+    .note(note)
+    .on_success(move |made, cx| report(made, &format!("Excused {subject}."), cx))
+}
+
+/// Builds the form for a student's extra time in all quizzes.
+pub fn extra_time(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
+    let percent = Field::text("percent", "Extra time (%)")
+        .required()
+        .value(&Some(enrollment.extra_time_percent).filter(|it| *it > 0).map(|it| it.to_string()).unwrap_or_default())
+        .hint("50 turns 60 minutes into 90; 0 removes the extra time")
+        .check(check_number);
+    let title = format!("Extra time for {}", labels::name(enrollment.person.as_ref()));
+    let (course, user) = (course.to_owned(), labels::username(enrollment.person.as_ref()));
+    FormScreen::new(title, "this", Form::new([percent, reason()]), move |form| {
+        let request = v1::UpdateEnrollmentRequest {
+            course: course.clone(),
+            user: user.clone(),
+            extra_time_percent: Some(number(form, "percent")),
+            reason: form.text("reason"),
+            ..Default::default()
+        };
+        Ok(Change::UpdateEnrollment(request).into())
+    })
+    .note("Applies to all quizzes of the course, including a running attempt.")
+    .on_success(|made, cx| report(made, "Extra time saved.", cx))
+}
+
+/// Builds the form for saving everybody's work to a folder.
+pub fn fetch_work(hw: &AssignmentRef) -> FormScreen {
+    let form = Form::new([Field::paths("dir", "Folder").required().value(&format!("{}-{}", hw.course, hw.assignment))]);
+    let hw = hw.clone();
+    FormScreen::new(format!("Download the work of {}", hw.assignment), "this", form, move |form| {
+        Ok(Change::FetchWork(hw.clone(), one_path(form, "dir")?).into())
+    })
+    .note("Saves a folder for each student, and grades.csv for `feedback upload`. Files that you edited are kept.")
+    .on_success(|made, cx| report(made, "", cx))
+}

@@ -1,0 +1,342 @@
+//! The course tab that lists assignments.
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::listing::Listing;
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::Form;
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::{Line, Span};
+
+use super::keys::{
+    ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES,
+    QUIZ, TOPICS,
+};
+use super::{batch, form};
+use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::builder::{BuilderScreen, Part};
+use crate::deadlines::extensions::screen::Overrides;
+use crate::deadlines::late_rules::screen::LateRuleList;
+use crate::grading::marking::queue::QueueScreen;
+use crate::legacy::form::{FormAction, FormScreen};
+use crate::legacy::listing::screen_of;
+use crate::quizzes::bank::screen::BankScreen;
+use crate::quizzes::mastery::screen::Topics;
+use crate::quizzes::quiz::screen::QuizScreen;
+use crate::results::formulas::admissions::Admissions;
+use crate::ui::fields::{name_confirmation, reason};
+use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
+use crate::ui::{charts, labels};
+
+/// Lists a course's assignments.
+pub struct Assignments {
+    course: String,
+    publishing: ConfirmedChange<Change>,
+}
+
+impl Assignments {
+    /// Creates the list for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        Self { course: course.to_owned(), publishing: ConfirmedChange::default() }
+    }
+
+    /// Asks to publish several assignments, or to hide them if all are published.
+    fn confirm_publish_all(&mut self, assignments: &[&v1::Assignment], cx: &mut Cx<'_>) {
+        let publish = !assignments.iter().all(|it| is_published(it));
+        let changed: Vec<&v1::Assignment> =
+            assignments.iter().copied().filter(|it| is_published(it) != publish).collect();
+        let count = text::count(changed.len() as u64, "assignment");
+        let confirm = Confirm {
+            question: if publish { format!("Publish {count}?") } else { format!("Hide {count} from students?") },
+            consequence: changed.iter().map(|it| &*it.slug).collect::<Vec<_>>().join(", "),
+            yes: if publish { "publish" } else { "hide" }.into(),
+        };
+        let writes = changed.iter().map(|it| form::publish(it, publish)).collect();
+        self.publishing.ask(confirm, Change::Several(writes), cx);
+    }
+}
+
+/// Returns the question and the change that publish an assignment, or hide a published one.
+pub fn toggle_published(assignment: &v1::Assignment) -> (Confirm, Change) {
+    let name = slug_and_title(assignment);
+    let confirm = if is_published(assignment) {
+        Confirm {
+            question: format!("Hide {name} from students?"),
+            consequence: "Submissions are kept.".into(),
+            yes: "hide".into(),
+        }
+    } else {
+        Confirm {
+            question: format!("Publish {name}?"),
+            consequence: "Its students will see it.".into(),
+            yes: "publish".into(),
+        }
+    };
+    let change = form::publish(assignment, !is_published(assignment));
+    (confirm, change)
+}
+
+/// Returns the course and slug of an assignment.
+pub fn reference(assignment: &v1::Assignment) -> AssignmentRef {
+    AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() }
+}
+
+/// Returns true if students can see the assignment.
+pub fn is_published(assignment: &v1::Assignment) -> bool {
+    assignment.settings.as_ref().is_some_and(|settings| settings.published)
+}
+
+fn slug_and_title(assignment: &v1::Assignment) -> String {
+    let title = assignment.settings.as_ref().map(|settings| text::clean(&settings.title)).unwrap_or_default();
+    format!("{} ({title})", assignment.slug)
+}
+
+/// Builds the form for deleting an assignment. The form requires a reason, which is recorded in the audit log.
+pub fn delete_form(assignment: &v1::Assignment) -> FormScreen {
+    let (course, slug) = (assignment.course_slug.clone(), assignment.slug.clone());
+    let form = Form::new([name_confirmation("Short name", &slug), reason().required()]);
+    let deleted_slug = slug.clone();
+    FormScreen::new(format!("Delete {}", slug_and_title(assignment)), "this", form, move |form| {
+        let request = v1::DeleteAssignmentRequest {
+            course: course.clone(),
+            assignment: slug.clone(),
+            reason: form.text("reason"),
+        };
+        Ok(FormAction::from(Change::DeleteAssignment(request)))
+    })
+    .note("An assignment with submissions or grades cannot be deleted.")
+    .on_success(move |_, cx| cx.toast(Tone::Good, format!("{deleted_slug} deleted.")))
+}
+
+impl Listing<Instructor> for Assignments {
+    type Row = v1::Assignment;
+    type Value = Vec<v1::Assignment>;
+
+    const EVENTS: &'static [v1::EventKind] =
+        &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Submission];
+    const ROW_ACTIONS: &'static [Action] = &[
+        OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES, ADMISSIONS, DUPLICATE, MOVE_DATES, SELECT_ROW, LIVE_QUIZ,
+        ATTENDANCE, BUILD,
+    ];
+    const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        &ASSIGNMENTS_SCOPE
+    }
+
+    fn list(&self) -> List<v1::Assignment> {
+        let empty = "No assignments yet. Press a to add one, or Q for a quiz.";
+        List::new(Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty), "the assignments")
+    }
+
+    fn title(&self) -> String {
+        "assignments".into()
+    }
+
+    fn heading(&self, rows: &List<v1::Assignment>) -> String {
+        labels::with_selected("Assignments", rows.table().marked().len())
+    }
+
+    fn course_id<'a>(&'a self, model: &'a Model) -> Option<&'a str> {
+        model.course_id(&self.course)
+    }
+
+    fn read(&self) -> Effect {
+        Effect::Read(Read::Assignments(self.course.clone()))
+    }
+
+    fn received(
+        &mut self,
+        request: RequestId,
+        message: Message,
+        rows: &mut List<v1::Assignment>,
+        cx: &mut Cx<'_>,
+    ) -> Option<Result<Vec<v1::Assignment>, Failure>> {
+        match message {
+            Message::Assignments(result) => return Some(result),
+            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
+            Message::Changed(result) => {
+                let made = self.publishing.finish(request, result, cx)?;
+                if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(it), .. }) = &*made {
+                    let state = if is_published(it) { "published" } else { "hidden" };
+                    cx.toast(Tone::Good, format!("{} is {state}.", it.slug));
+                } else {
+                    batch::report(&made, "Saved.", cx);
+                }
+                rows.ask(cx, self.read());
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn disabled(&self, action: &Action, rows: &List<v1::Assignment>) -> Option<String> {
+        if [DUPLICATE, DELETE, OVERRIDES].contains(action) && !rows.table().marked().is_empty() {
+            return Some("This works on one assignment. Press esc to unselect the others.".into());
+        }
+        let settings = rows.selected().and_then(|it| it.settings.as_ref());
+        if *action == ADMISSIONS && settings.is_some_and(|it| it.prerequisite.is_empty()) {
+            return Some("This assignment has no prerequisite. Press e to add one.".into());
+        }
+        let is_not_quiz = |it: &v1::Assignment| !lectern_cli::quizzes::quiz::is_quiz(it);
+        ([QUIZ, LIVE_QUIZ].contains(action) && rows.selected().is_some_and(is_not_quiz))
+            .then(|| "This assignment is not a quiz.".into())
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_>) -> bool {
+        if *action == SELECT_ROW {
+            rows.table_mut().toggle_mark();
+            return true;
+        }
+        let (targets, course) = (rows.table().targets(), self.course.clone());
+        let hw = |it: &v1::Assignment| AssignmentRef { course, assignment: it.slug.clone() };
+        match (*action, rows.selected()) {
+            (OPEN, Some(assignment)) => cx.push(QueueScreen::new(assignment.clone())),
+            (ADD, _) => cx.push(form::create(&self.course, cx.model)),
+            (EDIT, Some(assignment)) => cx.push(form::edit(assignment, cx.model)),
+            (DELETE, Some(assignment)) => cx.push(delete_form(assignment)),
+            (DUPLICATE, Some(assignment)) => cx.push(batch::duplicate(assignment, rows.table().rows(), cx.model)),
+            (MOVE_DATES, _) => {
+                cx.push(batch::move_dates(&self.course, targets.into_iter().cloned().collect(), cx.model));
+            }
+            (PUBLISH, _) if targets.len() == 1 => {
+                let (confirm, change) = toggle_published(targets[0]);
+                self.publishing.ask(confirm, change, cx);
+            }
+            (PUBLISH, _) => self.confirm_publish_all(&targets, cx),
+            (BUILD, Some(assignment)) => cx.push(BuilderScreen::new(hw(assignment), Part::Task)),
+            (ADD_QUIZ, _) => cx.push(form::create_quiz(&self.course, cx.model)),
+            (MEETING, _) => crate::assignments::attendance::meeting::open(&self.course, rows.table().rows(), cx),
+            (BANK, _) => cx.push(BankScreen::new(&self.course)),
+            (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
+            (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
+            (OVERRIDES, Some(assignment)) => {
+                // The form for a new extension finds students by name.
+                cx.run(Effect::Read(Read::Directory(self.course.clone())));
+                cx.push(screen_of(Overrides { hw: hw(assignment) }));
+            }
+            (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
+            (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
+            (LIVE_QUIZ, Some(assignment)) => {
+                cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)))
+            }
+            (ATTENDANCE, Some(assignment)) => {
+                cx.push(crate::assignments::attendance::screen::AttendanceScreen::new(hw(assignment)));
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn cached(&self, model: &Model) -> Option<Vec<v1::Assignment>> {
+        model.cache.assignments.get(&self.course).cloned()
+    }
+
+    fn store_in_cache(&self, rows: &Vec<v1::Assignment>, model: &mut Model) {
+        model.cache.assignments.insert(self.course.clone(), rows.clone());
+    }
+
+    /// Loads the grading policy, because the assignment form needs the policy to show group names.
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        cx.request(Effect::Read(Read::Policy(self.course.clone())));
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.publishing.confirmed(request, cx);
+    }
+
+    fn wakes_at(&self, rows: &List<v1::Assignment>, now_ms: i64) -> Option<i64> {
+        let dues = rows.table().shown().filter_map(|it| it.settings.as_ref()?.due_at_ms);
+        dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
+    }
+}
+
+fn columns() -> Vec<Column<v1::Assignment>> {
+    vec![
+        Column::new("title", Width::Fill(2), title).min_width(22),
+        Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
+            .sorted_by(|a, b| a.slug.cmp(&b.slug)),
+        Column::new("due", Width::Fixed(17), due).drop_order(2).sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
+        Column::new("", Width::Fixed(14), |it: &v1::Assignment, ctx| {
+            due_at_ms(it).map_or_else(Line::default, |due| Line::styled(short_distance(due, ctx), ctx.theme.dim))
+        })
+        .right()
+        .drop_order(5),
+        Column::new("", Width::Fixed(10), submitted_bar).drop_order(6),
+        Column::new("submitted", Width::Fixed(9), submitted).right().drop_order(1),
+        Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, ctx| {
+            labels::count(it.counts.unwrap_or_default().needs_grading, ctx)
+        })
+        .right()
+        .sorted_by(|a, b| {
+            let waiting = |it: &v1::Assignment| it.counts.unwrap_or_default().needs_grading;
+            waiting(a).cmp(&waiting(b))
+        }),
+        Column::new("posted", Width::Fixed(6), |it: &v1::Assignment, _| {
+            let counts = it.counts.unwrap_or_default();
+            Line::raw(format!("{}/{}", counts.posted, counts.graded))
+        })
+        .right()
+        .drop_order(3),
+    ]
+}
+
+/// Renders an assignment's title, with a note if it isn't published.
+pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
+    let audience =
+        assignment.settings.as_ref().and_then(|settings| lectern_cli::courses::section::audience(&settings.sections));
+    match audience {
+        _ if !is_published(assignment) => labels::title_with_note(&title, "not published", ctx),
+        Some(audience) => Line::from(vec![Span::styled(format!("({audience}) "), ctx.theme.dim), Span::raw(title)]),
+        None => Line::raw(title),
+    }
+}
+
+/// Returns true if students submit nothing through Lectern, as in an exam on paper.
+pub fn is_on_paper(assignment: &v1::Assignment) -> bool {
+    let mut kinds = assignment.settings.iter().flat_map(v1::AssignmentSettings::submission_types);
+    kinds.any(|kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None))
+}
+
+/// Renders how many students have submitted, such as `22/30`.
+pub fn submitted(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    if is_on_paper(assignment) {
+        return Line::styled(ctx.glyphs.dash, ctx.theme.dim);
+    }
+    let counts = assignment.counts.unwrap_or_default();
+    Line::raw(format!("{}/{}", counts.submitted, counts.students))
+}
+
+/// Renders the share of students who have submitted as a bar. Plain mode has no bar.
+pub fn submitted_bar(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    if ctx.plain || is_on_paper(assignment) {
+        return Line::default();
+    }
+    let counts = assignment.counts.unwrap_or_default();
+    Line::from(charts::bar(counts.submitted.into(), counts.students.into(), 10, ctx.theme.focus, ctx).to_vec())
+}
+
+/// Formats a time relative to now in its largest unit, such as `in 3 days`.
+pub fn short_distance(ms: i64, ctx: &RenderContext) -> String {
+    let span = text::span(ms.abs_diff(ctx.now_ms) / 1_000);
+    let largest = span.split(' ').take(2).collect::<Vec<_>>().join(" ");
+    if ms >= ctx.now_ms { format!("in {largest}") } else { format!("{largest} ago") }
+}
+
+/// Renders an assignment's due date.
+pub fn due(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    Line::raw(ctx.optional_time(due_at_ms(assignment)))
+}
+
+/// Returns an assignment's due date in milliseconds, if it has one.
+pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
+    assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
+}

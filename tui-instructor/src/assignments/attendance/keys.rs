@@ -1,0 +1,37 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
+
+use crate::ui::keys::BY_SECTION;
+
+/// Marks the selected student as present, which gives full points.
+pub const PRESENT: Action =
+    Action::new("present", &["y"], "present", "Give the student all points, and go to the next.").in_bar();
+/// Marks the selected student as absent, which gives 0 points.
+pub const ABSENT: Action =
+    Action::new("absent", &["n"], "absent", "Give the student 0 points, and go to the next.").in_bar();
+/// Clears the selected student's attendance, so that they are neither present nor absent.
+pub const UNMARK: Action = Action::new("unmark", &["u"], "unmark", "Undo the student's mark.");
+/// Checks in a student by username.
+pub const ADD_GUEST: Action =
+    Action::new("guest", &["a"], "add guest", "Add a student from another section, or give part of the points.");
+/// Creates a room code, which students enter to check in.
+pub const ROOM_CODE: Action =
+    Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();
+/// Switches between the attendance list and a view of only the room code, for a projector.
+pub const SHOW_CODE: Action =
+    Action::new("show-code", &["tab"], "code/list", "Show only the room code, for a projector, or the list.").in_bar();
+/// Marks everyone who has no mark yet as present.
+pub const REST_PRESENT: Action =
+    Action::new("rest-present", &["Y"], "rest present", "Mark everyone else as present.").in_bar();
+/// Stops accepting the room code, and marks the students who haven't checked in as absent.
+pub const REST_ABSENT: Action =
+    Action::new("rest-absent", &["N"], "rest absent", "End the room code, and mark everyone else as absent.");
+const ATTENDANCE_GROUP: Group = Group {
+    name: "attendance",
+    title: "Attendance",
+    actions: &[PRESENT, ABSENT, REST_PRESENT, UNMARK, ADD_GUEST, ROOM_CODE, SHOW_CODE, REST_ABSENT],
+};
+/// Key bindings for an assignment's attendance list.
+pub const ATTENDANCE_SCOPE: Scope =
+    Scope { name: "attendance", title: "Attendance", groups: &[&ATTENDANCE_GROUP, &BY_SECTION, &ROWS] };

@@ -1,0 +1,250 @@
+//! The form for a question of any kind. It shows only the fields of the chosen kind.
+
+use lectern_grading::decimal::Decimal;
+use lectern_proto::POINT;
+use lectern_proto::v1::{self, ItemContent, ItemKind};
+use lectern_text::format::{parse_signed_points, points};
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::slots::{Slots, text_field};
+use crate::app::effects::{Change, Message, QuestionUse, Read};
+use crate::assignments::rehearsal::page;
+use crate::legacy::form::{FieldError, FormScreen};
+use crate::quizzes::bank;
+use crate::ui::fields::{Choice, choice, chosen, number, split_commas, toggle};
+
+const KINDS: [Choice<ItemKind>; 6] = [
+    ("choice", "choose one", ItemKind::Choice),
+    ("choices", "choose several", ItemKind::Choices),
+    ("numeric", "number", ItemKind::Numeric),
+    ("text", "short text", ItemKind::ShortText),
+    ("ordering", "put in order", ItemKind::Ordering),
+    ("essay", "essay", ItemKind::Essay),
+];
+
+/// Returns the content that a new question starts with.
+pub fn blank() -> ItemContent {
+    ItemContent { points: POINT, difficulty: 1, ..Default::default() }
+}
+
+/// Builds the form for a question. `save` turns the edited question into a change.
+pub fn form(before: ItemContent, save: impl Fn(ItemContent) -> Change + 'static) -> FormScreen {
+    let title = if before.prompt.is_empty() { "New question" } else { "Question" };
+    let shown = before.clone();
+    FormScreen::new(title, "the question", fields(&before), move |form| {
+        let content = read(form, &before);
+        check(&content)?;
+        Ok(save(content).into())
+    })
+    .preview(move |form, width, ctx| page::question(&read(form, &shown), width, ctx))
+}
+
+/// Builds the form for a question in the bank. An item without content stands for a new question.
+pub fn in_bank(course: &str, item: v1::Item, shelf: QuestionUse) -> FormScreen {
+    let number = item.number;
+    let target = course.to_owned();
+    let course = course.to_owned();
+    form(item.content.clone().unwrap_or_else(blank), move |content| match number {
+        0 => {
+            Change::CreateItems(v1::CreateItemsRequest { course: target.clone(), items: vec![content], drafted: false })
+        }
+        _ => update(&target, &item, content),
+    })
+    .on_conflict(Read::Items(course.clone(), shelf), move |message, _, _| {
+        let Message::Items(Ok(items)) = message else { return None };
+        Some(in_bank(&course, items.iter().find(|item| item.number == number)?.clone(), shelf))
+    })
+    .on_success(|made, cx| cx.toast(Tone::Good, bank::screen::describe_change(made)))
+}
+
+/// Returns the change that saves a new version of a question.
+pub fn update(course: &str, item: &v1::Item, content: ItemContent) -> Change {
+    Change::UpdateItem(v1::UpdateItemRequest {
+        course: course.into(),
+        number: item.number,
+        content: Some(content),
+        version: item.version,
+    })
+}
+
+fn kind(form: &Form) -> ItemKind {
+    chosen(form, "kind", &KINDS)
+}
+
+fn is_choice(form: &Form) -> bool {
+    matches!(kind(form), ItemKind::Choice | ItemKind::Choices)
+}
+
+fn has_options(form: &Form) -> bool {
+    is_choice(form) || kind(form) == ItemKind::Ordering
+}
+
+fn has_parts(form: &Form) -> bool {
+    matches!(kind(form), ItemKind::Choices | ItemKind::Ordering)
+}
+
+fn is_scored(form: &Form) -> bool {
+    kind(form) != ItemKind::Essay
+}
+
+/// Returns the rows of the options, the right numbers and the accepted texts.
+fn slots(before: &ItemContent) -> [Slots; 3] {
+    [
+        Slots::new("option", before.options.len()),
+        Slots::new("number", before.numbers.len()),
+        Slots::new("text", before.accepted.len()),
+    ]
+}
+
+fn fields(before: &ItemContent) -> Form {
+    let mut main = vec![
+        Field::body("prompt", "Question").required().rows(4).value(&before.prompt),
+        choice("kind", "Kind", &KINDS, before.kind()).hint("press left or right for other kinds"),
+    ];
+    let mut more = vec![
+        Field::list("topics", "Topics").value(&before.topics.join(", ")).hint("such as: loops, lists"),
+        Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|it| (it, it)))
+            .value(&before.difficulty.to_string()),
+        toggle("wildcards", "* matches any text", before.wildcards).shown_if(|form| kind(form) == ItemKind::ShortText),
+        text_field("feedback", "Feedback", &before.feedback),
+        text_field("right", "  if right", &before.right_feedback).shown_if(is_scored),
+        text_field("wrong", "  if wrong", &before.wrong_feedback).shown_if(is_scored),
+    ];
+    add_options(before, &mut main, &mut more);
+    add_typed_answers(before, &mut main);
+    main.extend([
+        Field::points("points", "Points").required().hint("").value(&points(before.points)),
+        toggle("partial", "Partial credit", before.partial_credit).shown_if(has_parts),
+    ]);
+    Form::folded(main, more)
+}
+
+fn add_options(before: &ItemContent, main: &mut Vec<Field>, more: &mut Vec<Field>) {
+    let [options, ..] = slots(before);
+    for row in options.rows() {
+        let option = before.options.get(row).cloned().unwrap_or_default();
+        let label = format!("Option {}", row + 1);
+        let can_be_chosen = move |form: &Form| is_choice(form) && options.is_filled(form, row);
+        let hint = if row == 0 { "for an order, list the options in the right order" } else { "" };
+        let weight = if option.weight == 0 { String::new() } else { points(option.weight) };
+        main.extend([
+            text_field(options.field(row, ""), &label, &option.text)
+                .hint(hint)
+                .shown_if(move |form| has_options(form) && options.is_shown(form, row)),
+            Field::toggle(options.field(row, "right"), "  is right")
+                .hint(if row == 0 { "press space to change" } else { "" })
+                .value(&option.right.to_string())
+                .shown_if(can_be_chosen),
+        ]);
+        more.extend([
+            text_field(options.field(row, "feedback"), format!("{label} feedback"), &option.feedback)
+                .shown_if(move |form| has_options(form) && options.is_filled(form, row)),
+            Field::text(options.field(row, "weight"), "  earns (%)")
+                .value(&weight)
+                .check(|typed| parse_signed_points(typed).map(drop))
+                .shown_if(can_be_chosen),
+        ]);
+    }
+}
+
+fn add_typed_answers(before: &ItemContent, main: &mut Vec<Field>) {
+    let [_, numbers, texts] = slots(before);
+    let label = |row| if row == 0 { "Right answer" } else { "Also right" };
+    let is_number =
+        |typed: &str| Decimal::parse(typed).map(drop).ok_or_else(|| "Type a number, such as 3.14.".to_owned());
+    for row in numbers.rows() {
+        let number = before.numbers.get(row).cloned().unwrap_or_default();
+        main.extend([
+            Field::text(numbers.field(row, ""), label(row))
+                .value(&number.value)
+                .check(is_number)
+                .shown_if(move |form| kind(form) == ItemKind::Numeric && numbers.is_shown(form, row)),
+            Field::text(numbers.field(row, "tolerance"), "  give or take")
+                .value(&number.tolerance)
+                .hint("empty: exactly")
+                .check(is_number)
+                .shown_if(move |form| kind(form) == ItemKind::Numeric && numbers.is_filled(form, row)),
+        ]);
+    }
+    main.extend(texts.rows().map(|row| {
+        Field::text(texts.field(row, ""), label(row))
+            .value(before.accepted.get(row).map_or("", String::as_str))
+            .shown_if(move |form| kind(form) == ItemKind::ShortText && texts.is_shown(form, row))
+    }));
+}
+
+/// Reads the question, without the fields of other kinds.
+fn read(form: &Form, before: &ItemContent) -> ItemContent {
+    let [options, numbers, texts] = slots(before);
+    let kind = kind(form);
+    let option = |row| v1::ItemOption {
+        text: options.text(form, row, ""),
+        right: is_choice(form) && form.toggle(&options.field(row, "right")),
+        feedback: options.text(form, row, "feedback"),
+        weight: parse_signed_points(&options.text(form, row, "weight")).ok().filter(|_| is_choice(form)).unwrap_or(0),
+    };
+    let answer =
+        |row| v1::NumericAnswer { value: numbers.text(form, row, ""), tolerance: numbers.text(form, row, "tolerance") };
+    let if_scored = |name| if is_scored(form) { form.text(name) } else { String::new() };
+    ItemContent {
+        kind: kind.into(),
+        prompt: form.text("prompt"),
+        options: options.filled(form).filter(|_| has_options(form)).map(option).collect(),
+        numbers: numbers.filled(form).filter(|_| kind == ItemKind::Numeric).map(answer).collect(),
+        accepted: texts
+            .filled(form)
+            .filter(|_| kind == ItemKind::ShortText)
+            .map(|row| texts.text(form, row, ""))
+            .collect(),
+        topics: if form.is_edited("topics") { split_commas(&form.text("topics")) } else { before.topics.clone() },
+        difficulty: number(form, "difficulty"),
+        points: form.points("points").unwrap_or(0),
+        feedback: form.text("feedback"),
+        partial_credit: has_parts(form) && form.toggle("partial"),
+        right_feedback: if_scored("right"),
+        wrong_feedback: if_scored("wrong"),
+        wildcards: kind == ItemKind::ShortText && form.toggle("wildcards"),
+    }
+}
+
+/// Points to the field of a missing answer. The server checks the rest.
+fn check(content: &ItemContent) -> Result<(), FieldError> {
+    let (field, message) = match content.kind() {
+        ItemKind::Choice | ItemKind::Choices | ItemKind::Ordering if content.options.len() < 2 => {
+            ("option-0", "Write at least two options.")
+        }
+        ItemKind::Choice | ItemKind::Choices if content.options.iter().all(|option| !option.right) => {
+            ("option-0", "No option is right yet. Press space on \"is right\".")
+        }
+        ItemKind::Numeric if content.numbers.is_empty() => ("number-0", "Type the right answer."),
+        ItemKind::ShortText if content.accepted.is_empty() => ("text-0", "Type the right answer."),
+        _ => return Ok(()),
+    };
+    Err(FieldError { field, message: message.into() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn untouched_form_keeps_every_kind_of_question() {
+        let mut items = lectern_items::read_items(include_str!("../../quizzes/bank/example.toml")).unwrap();
+        let mut several = ItemContent {
+            kind: ItemKind::Choices.into(),
+            partial_credit: true,
+            topics: vec!["a, b".into()],
+            ..items[0].clone()
+        };
+        several.options[1].weight = -250_000;
+        several.options[1].text = "```\nif x:\n\ty()\n```".into();
+        let mut order =
+            ItemContent { kind: ItemKind::Ordering.into(), wrong_feedback: "No.\nAgain.".into(), ..items[0].clone() };
+        order.options[0].right = false;
+        items.extend([several, order]);
+        for item in items {
+            assert_eq!(read(&fields(&item), &item), item);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The forms for a quiz's rules and for its list of questions.
+
+use lectern_items::{format_span, parse_span};
+use lectern_proto::v1::{self, KeepScore, ResultsWhen};
+use lectern_session::Session;
+use lectern_text::format::points;
+use lectern_tui_kit::program::Reply;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::shared::{call_with_key, check_auth};
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::blueprint::Blueprint;
+use super::question;
+use crate::app::effects::{Change, Made};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Instructor;
+use crate::assignments::assignment::batch;
+use crate::legacy::form::{FieldError, FormScreen};
+use crate::quizzes::quiz::command::set_request;
+use crate::quizzes::quiz::form::RESULTS_WHEN;
+use crate::ui::fields::{Choice, check_number, choice, chosen, number, split_names, toggle};
+
+const KEEP: [Choice<KeepScore>; 3] = [
+    ("highest", "highest", KeepScore::Highest),
+    ("latest", "latest", KeepScore::Latest),
+    ("average", "average", KeepScore::Average),
+];
+
+/// Returns a quiz's settings. The server stores none before the first question, so such a quiz gets the defaults.
+pub fn settings_of(quiz: &v1::Quiz) -> v1::QuizSettings {
+    quiz.settings.clone().filter(|_| quiz.revision > 0).unwrap_or_else(|| v1::QuizSettings {
+        scores: ResultsWhen::AfterAttempt.into(),
+        answers: ResultsWhen::AfterClose.into(),
+        shuffle_options: true,
+        ..Default::default()
+    })
+}
+
+/// Builds the form for the time limit, the shuffling and what students see afterwards.
+pub fn rules(blueprint: &Blueprint) -> FormScreen {
+    let before = blueprint.quiz_settings();
+    let when = |when| if when == ResultsWhen::Unspecified { ResultsWhen::Never } else { when };
+    let form = Form::new([
+        Field::text("time", "Time limit")
+            .value(&format_span(before.time_limit_seconds))
+            .hint("such as 45m, or none")
+            .check(|typed| parse_span(typed).map(drop)),
+        choice("scores", "Scores", &RESULTS_WHEN, when(before.scores())),
+        choice("answers", "Right answers", &RESULTS_WHEN, when(before.answers())),
+        choice("keep", "Attempt that counts", &KEEP, before.keep()),
+        toggle("options", "Shuffle options", before.shuffle_options),
+        toggle("questions", "Shuffle questions", before.shuffle_questions),
+        toggle("exam", "Exam", before.exam).hint("students cannot post, practise or ask the tutor meanwhile"),
+        Field::text("code", "Access code").value(&before.access_code).hint("read out in the room; empty: none"),
+    ]);
+    let blueprint = blueprint.clone();
+    FormScreen::new("Rules of the quiz", "the changed rules", form, move |form| {
+        let change = blueprint.change_quiz(|settings| {
+            settings.time_limit_seconds = parse_span(&form.text("time")).unwrap_or(0);
+            settings.set_scores(chosen(form, "scores", &RESULTS_WHEN));
+            settings.set_answers(chosen(form, "answers", &RESULTS_WHEN));
+            settings.set_keep(chosen(form, "keep", &KEEP));
+            settings.shuffle_options = form.toggle("options");
+            settings.shuffle_questions = form.toggle("questions");
+            settings.exam = form.toggle("exam");
+            settings.access_code = form.text("code");
+        });
+        Ok(change.into())
+    })
+    .on_success(|made, cx| batch::report(made, "Rules saved.", cx))
+}
+
+/// Builds the form for the random questions at `index`, or for new ones.
+pub fn pool(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
+    let entry = index.map(|at| &blueprint.entries()[at]);
+    let pool = entry.and_then(|entry| entry.pool.clone()).unwrap_or_default();
+    let difficulties = [("0", "any")].into_iter().chain(["1", "2", "3", "4", "5"].map(|it| (it, it)));
+    let form = Form::new([
+        Field::text("draw", "How many").required().value(&pool.draw.max(1).to_string()).check(check_number),
+        Field::points("points", "Points each")
+            .required()
+            .value(&points(entry.map_or(lectern_proto::POINT, |entry| entry.points))),
+        Field::text("topic", "Topic").value(&pool.topic).hint("empty: any"),
+        Field::choice("difficulty", "Difficulty", difficulties).value(&pool.difficulty.to_string()),
+        Field::list("items", "Only from")
+            .value(&pool.items.iter().map(u32::to_string).collect::<Vec<_>>().join(" "))
+            .hint("numbers in the question bank; empty: all"),
+    ]);
+    let blueprint = blueprint.clone();
+    FormScreen::new("Random questions", "this", form, move |form| {
+        let items = split_names(&form.text("items")).iter().map(|item| item.parse()).collect::<Result<Vec<u32>, _>>();
+        let items = items.map_err(|_| FieldError { field: "items", message: "Type numbers, such as 3 1 7.".into() })?;
+        let pool = v1::ItemPool {
+            draw: number(form, "draw"),
+            topic: form.text("topic"),
+            difficulty: number(form, "difficulty"),
+            items,
+        };
+        let entry = v1::QuizEntry { item: 0, pool: Some(pool), points: form.points("points").unwrap_or(0) };
+        Ok(blueprint
+            .change_quiz(|settings| match index {
+                Some(at) => settings.entries[at] = entry,
+                None => settings.entries.push(entry),
+            })
+            .into())
+    })
+    .note("Each attempt draws its own questions from the question bank.")
+    .on_success(|made, cx| batch::report(made, "Saved.", cx))
+}
+
+/// Builds the form that writes a question and adds it to the quiz.
+pub fn new_question(hw: AssignmentRef) -> FormScreen {
+    question::form(question::blank(), move |content| Change::AddQuestion(hw.clone(), content))
+        .on_success(|made, cx| batch::report(made, "Question added.", cx))
+}
+
+/// Builds the form for the question at `index`. Its points belong to this quiz, and the rest to the question bank.
+pub fn edit_question(blueprint: &Blueprint, index: usize) -> Option<FormScreen> {
+    let entry = blueprint.entries()[index].clone();
+    let item = blueprint.item(entry.item)?.clone();
+    let stored = item.content.clone()?;
+    let blueprint = blueprint.clone();
+    let form = question::form(v1::ItemContent { points: entry.points, ..stored.clone() }, move |content| {
+        let points = content.points;
+        // In a quiz, 0 points mean "as in the bank", so only the bank can hold a 0.
+        let content = v1::ItemContent { points: if points == 0 { 0 } else { stored.points }, ..content };
+        let text = (content != stored).then(|| question::update(&blueprint.hw().course, &item, content));
+        let worth =
+            (points != entry.points).then(|| blueprint.change_quiz(|settings| settings.entries[index].points = points));
+        Change::Several(text.into_iter().chain(worth).collect())
+    });
+    Some(
+        form.note("Other quizzes with this question change too, but keep their points.")
+            .on_success(|made, cx| batch::report(made, "Question saved.", cx)),
+    )
+}
+
+/// Adds a question to the bank, and then to the end of the quiz. A retry with the same key adds nothing twice.
+pub async fn add_question(
+    hw: &AssignmentRef,
+    content: v1::ItemContent,
+    key: &str,
+    session: &Session,
+    reply: &Reply<Instructor>,
+) -> Result<Made, Failure> {
+    let request = v1::CreateItemsRequest { course: hw.course.clone(), items: vec![content], drafted: false };
+    let item = call_with_key(session, key, request, reply).await?.first_number;
+    let quiz = check_auth(lectern_cli::quizzes::quiz::get(hw, session).await, reply).await?.quiz.unwrap_or_default();
+    let mut settings = settings_of(&quiz);
+    if settings.entries.iter().any(|entry| entry.item == item) {
+        return Ok(Made::Several(None));
+    }
+    settings.entries.push(v1::QuizEntry { item, ..Default::default() });
+    match check_auth(session.call(set_request(hw, settings, quiz.revision, String::new())).await, reply).await {
+        Ok(_) => Ok(Made::Several(None)),
+        Err(failure) if failure.transient => Err(failure),
+        Err(failure) => Ok(Made::Several(Some(format!(
+            "Question {item} is in the bank, but not in the quiz: {}",
+            failure.sentence()
+        )))),
+    }
+}

@@ -1,0 +1,288 @@
+//! The builder's screen: the outline of an assignment beside the student's view.
+
+use crossterm::event::MouseEvent;
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::widgets::cursor::Cursor;
+use lectern_tui_kit::widgets::markdown;
+use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+
+use super::blueprint::Blueprint;
+use super::keys::{BUILDER_SCOPE, MOVE_DOWN, MOVE_UP, REHEARSE};
+use super::outline::{self, Part};
+use super::picker::QuestionPicker;
+use crate::app::effects::{Change, Effect, Message, Read};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::batch;
+use crate::assignments::rehearsal::page;
+use crate::assignments::{assignment, rehearsal};
+use crate::autograding::screen::CheckerScreen;
+use crate::legacy::listing::screen_of;
+use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
+
+/// The width of the pointer and the section's name.
+const SECTION_WIDTH: usize = 12;
+
+/// Builds one assignment or quiz.
+pub struct BuilderScreen {
+    hw: AssignmentRef,
+    blueprint: LiveQuery<Blueprint>,
+    parts: Vec<Part>,
+    cursor: Cursor,
+    /// The part to select once the assignment has loaded.
+    start: Part,
+    change: ConfirmedChange<Change>,
+}
+
+impl BuilderScreen {
+    pub fn new(hw: AssignmentRef, start: Part) -> Self {
+        Self {
+            hw,
+            blueprint: LiveQuery::default(),
+            parts: Vec::new(),
+            cursor: Cursor::default(),
+            start,
+            change: ConfirmedChange::default(),
+        }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.blueprint.load(cx, Effect::Read(Read::Blueprint(self.hw.clone())));
+    }
+
+    fn selected(&self) -> &Part {
+        self.parts.get(self.cursor.selected()).unwrap_or(&self.start)
+    }
+
+    fn open(&self, part: &Part, blueprint: &Blueprint, cx: &mut Cx<'_>) {
+        match part.form(blueprint, cx.model) {
+            Some(form) => cx.push(form),
+            None if blueprint.quiz.is_some() => cx.push(screen_of(QuestionPicker(self.hw.clone()))),
+            None => cx.push(CheckerScreen::new(self.hw.clone())),
+        }
+    }
+
+    /// Returns the position in its list that a move takes the selected part to.
+    fn destination(&self, action: &Action, blueprint: &Blueprint) -> Option<usize> {
+        self.selected().index(blueprint)?;
+        let row = self.cursor.selected().checked_add_signed(if *action == MOVE_UP { -1 } else { 1 })?;
+        self.parts.get(row)?.index(blueprint)
+    }
+
+    fn deletion(&self, blueprint: &Blueprint) -> Option<(Confirm, Change)> {
+        let part = self.selected();
+        let consequence = match part {
+            Part::Criterion(_) => "Its scores no longer count.",
+            Part::Test(_) => "Results stay until you rerun the tests.",
+            _ => "Questions stay in the question bank.",
+        };
+        let question = format!("Delete \"{}\" from {}?", text::clean(&part.summary(blueprint)?.0), self.hw.assignment);
+        Some((
+            Confirm { question, consequence: consequence.into(), yes: "delete".into() },
+            part.relocate(None, blueprint)?,
+        ))
+    }
+
+    fn view_outline(&self, blueprint: &Blueprint, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let state = if assignment::screen::is_published(&blueprint.assignment) {
+            Span::styled("Published: students see each change", ctx.theme.good)
+        } else {
+            Span::styled("Not published", ctx.theme.warn)
+        };
+        let facts = [state].into_iter().chain(outline::effect_of_tests(blueprint).map(Span::raw));
+        let list = canvas.header(area, ctx.facts(facts, area.width));
+        let window = self.cursor.window(list, self.parts.len());
+        let first = window.start;
+        canvas.scroll_markers(list, first > 0, window.end < self.parts.len());
+        for (row, at) in list.rows().zip(window) {
+            let part = &self.parts[at];
+            let is_selected = at == self.cursor.selected();
+            let section =
+                if at == first || self.parts[at - 1].section() != part.section() { part.section() } else { "" };
+            let head = format!("{} {section}", if is_selected { ctx.glyphs.pointer } else { " " });
+            let (label, worth) = part.label(blueprint, ctx);
+            let style = if worth.is_empty() && label.starts_with('+') { ctx.theme.dim } else { ctx.theme.text };
+            let width = usize::from(row.width).saturating_sub(SECTION_WIDTH + 1);
+            let label = text::pad_before(&text::clean(&label), &worth, width, ctx.glyphs.ellipsis);
+            canvas.line(
+                row,
+                vec![
+                    Span::styled(text::pad(&head, SECTION_WIDTH, ""), ctx.theme.title),
+                    Span::styled(label, style),
+                    Span::raw(worth),
+                ],
+            );
+            if is_selected {
+                canvas.style(row, ctx.theme.selected);
+            }
+        }
+    }
+
+    fn preview(&self, blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Preview {
+        let lines = match (self.selected(), self.selected().index(blueprint)) {
+            (Part::Test(_), Some(at)) => {
+                let test = &blueprint.io_tests()[at];
+                let mut lines = Vec::new();
+                for (label, field) in [("Command", "run"), ("Input", "input"), ("Expected output", "output")] {
+                    lines.push(Line::styled(label, ctx.theme.dim));
+                    lines.extend(
+                        test.get(field).lines().take(page::MAX_PREVIEW_LINES).map(|line| Line::raw(text::clean(line))),
+                    );
+                }
+                return Preview { title: if test.is_public { "Public test" } else { "Test" }.into(), lines };
+            }
+            (Part::Question(number), Some(at)) => {
+                let content = blueprint.content(*number).cloned().unwrap_or_default();
+                page::question(&v1::ItemContent { points: blueprint.entries()[at].points, ..content }, width, ctx)
+            }
+            (Part::Criterion(_), Some(at)) => {
+                let rest = v1::Rubric { criteria: blueprint.rubric.criteria[at..].to_vec(), ..Default::default() };
+                markdown::lines(&lectern_cli::grading::rubric::to_markdown(&rest), width, ctx)
+            }
+            _ => page::start(blueprint, width, ctx),
+        };
+        Preview { title: page::TITLE.into(), lines }
+    }
+}
+
+impl Screen<Instructor> for BuilderScreen {
+    fn scope(&self) -> &'static Scope {
+        &BUILDER_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.hw.to_string()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        if ![OPEN, ADD, EDIT, DELETE, PUBLISH, REHEARSE, MOVE_UP, MOVE_DOWN].contains(action) {
+            return None;
+        }
+        let Some(blueprint) = self.blueprint.value() else { return Some("The assignment is not loaded yet.".into()) };
+        let is_empty_quiz = blueprint.quiz.is_some() && blueprint.entries().is_empty();
+        let reason = match (*action, self.selected()) {
+            _ if self.change.is_under_way() => "The last change is still being saved.",
+            (REHEARSE, _) if is_empty_quiz => "Add a question first.",
+            (PUBLISH, _) if is_empty_quiz && !assignment::screen::is_published(&blueprint.assignment) => {
+                "Add a question first."
+            }
+            (DELETE, part) if part.index(blueprint).is_none() => "Select a criterion, a test or a question.",
+            (DELETE, Part::Criterion(key))
+                if blueprint.checker_settings().criteria.iter().any(|it| it.criterion == *key) =>
+            {
+                "Tests fill this criterion. Change them first."
+            }
+            (MOVE_UP | MOVE_DOWN, _) if self.destination(action, blueprint).is_none() => "This cannot move there.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+        cx.run(Effect::Read(Read::Policy(self.hw.course.clone())));
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match (*action, self.blueprint.value()) {
+            (REFRESH, _) => self.load(cx),
+            (OPEN | EDIT, Some(blueprint)) => self.open(self.selected(), blueprint, cx),
+            (ADD, Some(blueprint)) => {
+                let part = match self.selected() {
+                    _ if blueprint.quiz.is_some() => Part::NewQuestion,
+                    Part::Test(_) | Part::NewTest | Part::TestFiles => Part::NewTest,
+                    _ => Part::NewCriterion,
+                };
+                self.open(&part, blueprint, cx);
+            }
+            (DELETE, Some(blueprint)) => {
+                if let Some((question, change)) = self.deletion(blueprint) {
+                    self.change.ask(question, change, cx);
+                }
+            }
+            (MOVE_UP | MOVE_DOWN, Some(blueprint)) => {
+                if let Some(change) =
+                    self.destination(action, blueprint).and_then(|to| self.selected().relocate(Some(to), blueprint))
+                {
+                    self.change.send(change, cx);
+                }
+            }
+            (PUBLISH, Some(blueprint)) => {
+                let (question, change) = assignment::screen::toggle_published(&blueprint.assignment);
+                self.change.ask(question, change, cx);
+            }
+            (REHEARSE, Some(blueprint)) => rehearsal::open(blueprint, cx),
+            _ => return self.cursor.act(action, self.parts.len()),
+        }
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
+        let outcome = self.cursor.mouse(event, self.parts.len());
+        self.on_outcome(outcome, cx);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Blueprint(result) => {
+                self.blueprint.finish(request, result.map(|it| *it));
+                let selected = self.selected().clone();
+                self.parts = self.blueprint.value().map(outline::parts).unwrap_or_default();
+                let row = self.parts.iter().position(|part| *part == selected);
+                self.cursor.select(row.unwrap_or(self.cursor.selected()), self.parts.len());
+                if self.blueprint.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Changed(result) => {
+                if let Some(made) = self.change.finish(request, result, cx) {
+                    batch::report(&made, "Saved.", cx);
+                }
+                self.load(cx);
+            }
+            _ => {}
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.change.confirmed(request, cx);
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        // Quiz events are left out, because students' answers cause them. Changing a quiz also changes its assignment.
+        if concerns(change, cx.model.course_id(&self.hw.course), &[v1::EventKind::Assignment, v1::EventKind::Rubric]) {
+            self.load(cx);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let [outline, preview] = if let (left, Some(right)) = beside(area, 0, canvas.ctx) {
+            [left, right]
+        } else {
+            let below = if area.height < 18 { 0 } else { area.height * 2 / 5 };
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(below)]).areas(area)
+        };
+        let inner = canvas.pane(outline, &format!("Build {}", self.hw.assignment), true);
+        let content = placeholders::draw_load_state(self.blueprint.remote(), "the assignment", inner, canvas);
+        if let Some((content, blueprint)) = content.zip(self.blueprint.value()) {
+            self.view_outline(blueprint, content, canvas);
+            self.preview(blueprint, content_width(preview), canvas.ctx).view(preview, canvas);
+        }
+    }
+}

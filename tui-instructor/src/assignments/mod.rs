@@ -1,0 +1,6 @@
+//! Creating, trying and changing assignments.
+
+pub mod assignment;
+pub mod attendance;
+pub mod builder;
+pub mod rehearsal;

@@ -1,0 +1,121 @@
+//! An assignment's page and a quiz's questions, as students see them.
+
+use crossterm::event::MouseEvent;
+use lectern_cli::coursework::assignment;
+use lectern_cli::grading::rubric;
+use lectern_cli::quizzes::quiz;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::quiz::question_view::QuestionView;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part as _;
+use lectern_tui_kit::widgets::markdown::{self, MarkdownView};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use crate::app::effects::Message;
+use crate::app::model::Model;
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::builder::blueprint::Blueprint;
+use crate::ui::keys::DETAIL_SCOPE;
+
+/// The title of every pane that shows what students see.
+pub const TITLE: &str = crate::ui::form::STUDENT_VIEW_TITLE;
+/// A preview lays out only this many lines, so that a long text doesn't slow down the keys.
+pub const MAX_PREVIEW_LINES: usize = 60;
+
+/// Renders a question, with its options in the author's order.
+pub fn question(content: &v1::ItemContent, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let options = content.options.iter().map(|option| option.text.clone()).collect();
+    let question = v1::Question {
+        kind: content.kind,
+        prompt: content.prompt.clone(),
+        options,
+        points: content.points,
+        ..Default::default()
+    };
+    QuestionView { cursor: usize::MAX, ..QuestionView::in_quiz(&question, 1) }.preview(width.max(1), ctx)
+}
+
+/// Renders the start of a task. Students don't get its HTML comments.
+pub fn task(source: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let start: String =
+        lectern_markdown::without_comments(source).split_inclusive('\n').take(MAX_PREVIEW_LINES).collect();
+    markdown::lines(&start, width, ctx)
+}
+
+/// Renders the start of an assignment's page.
+pub fn start(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    [header(blueprint, width, ctx), vec![Line::default()], task(&body(blueprint), width, ctx)].concat()
+}
+
+fn header(blueprint: &Blueprint, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let Some(settings) = &blueprint.assignment.settings else { return Vec::new() };
+    let points = Span::styled(lectern_text::with_points(settings.points_possible), ctx.theme.dim);
+    let mut lines = ctx.facts([Span::styled(text::clean(&settings.title), ctx.theme.title), points], width);
+    let dates = [("opens", settings.unlock_at_ms), ("due", settings.due_at_ms), ("closes", settings.lock_at_ms)];
+    lines.extend(
+        ctx.facts(dates.into_iter().filter_map(|(name, ms)| Some(format!("{name} {}", ctx.time_and_zone(ms?)))), width),
+    );
+    let mut facts = match &blueprint.quiz {
+        Some(quiz) if quiz.revision == 0 => Vec::new(),
+        Some(quiz) => quiz::describe_rules(quiz),
+        None => vec![format!("accepts {}", assignment::accepted(settings))],
+    };
+    facts.extend(blueprint.assignment.attachments.iter().map(|file| text::clean(&file.name)));
+    lines.extend(text::wrapped(&facts.join(&format!(" {} ", ctx.glyphs.separator)), width, ctx.theme.dim));
+    lines
+}
+
+fn body(blueprint: &Blueprint) -> String {
+    let task =
+        lectern_markdown::without_comments(blueprint.assignment.settings.as_ref().map_or("", |it| &it.description));
+    if blueprint.rubric.criteria.is_empty() {
+        task.into_owned()
+    } else {
+        format!("{task}\n\n{}", rubric::to_markdown(&blueprint.rubric))
+    }
+}
+
+/// Shows the whole page.
+pub struct PageScreen {
+    blueprint: Blueprint,
+    text: MarkdownView,
+}
+
+impl PageScreen {
+    pub fn new(blueprint: Blueprint) -> Self {
+        Self { text: MarkdownView::new(&body(&blueprint)), blueprint }
+    }
+}
+
+impl Screen<Instructor> for PageScreen {
+    fn scope(&self) -> &'static Scope {
+        &DETAIL_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "as a student".into()
+    }
+
+    fn opened(&mut self, _cx: &mut Cx<'_>) {}
+
+    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
+        self.text.act(action)
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
+        self.text.mouse(event);
+    }
+
+    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let below = canvas.header(area, header(&self.blueprint, area.width, canvas.ctx));
+        let inner = canvas.pane(below, TITLE, true);
+        self.text.view(inner, canvas, true);
+    }
+}

@@ -1,0 +1,80 @@
+//! Shows a checker's container image, its approval status, and the result of its trial run, in which a runner tries out
+//! newly uploaded tests.
+
+use std::time::{Duration, Instant};
+
+use lectern_bundle::protection::correct_note;
+use lectern_cli::json;
+use lectern_proto::v1::{self, CheckState};
+use lectern_session::args::AssignmentRef;
+use lectern_session::progress::Spinner;
+use lectern_session::{Result, Session};
+use lectern_text as text;
+use serde_json::{Value, json};
+
+/// How long to wait for a runner to start the trial run of new tests. Idle runners ask for work every second.
+const START_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long to wait for the result of a trial run that has started. Preparing the tests can take much longer than this,
+/// in which case the command stops waiting.
+const RESULT_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Waits briefly for the trial run, which tries out new tests without a student's submission. Returns at once if there
+/// is no trial run, or no runner to perform it.
+pub async fn wait(target: &AssignmentRef, session: &Session) -> Result<()> {
+    let (began, progress) = (Instant::now(), Spinner::new(session.is_json()));
+    loop {
+        let found = super::command::get(target, session).await?;
+        let timeout = match found.trial.unwrap_or_default().state() {
+            CheckState::Waiting if found.runners > 0 => START_TIMEOUT,
+            CheckState::Running => RESULT_TIMEOUT,
+            _ => Duration::ZERO,
+        };
+        if began.elapsed() >= timeout {
+            progress.finish();
+            return Ok(());
+        }
+        progress.set_message("A runner is trying the tests");
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// Describes a checker's container image, its approval status, and any problems that its trial run found.
+pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<String> {
+    let settings = checker.settings.clone().unwrap_or_default();
+    let mut lines = Vec::new();
+    if !settings.image.is_empty() {
+        let image = if checker.pinned_image.is_empty() { &settings.image } else { &checker.pinned_image };
+        lines.push(format!("Image    {}", text::clean(image)));
+    }
+    if settings.has_setup || !settings.image.is_empty() {
+        let state = match (settings.setup_approved, checker.approved_files.is_empty()) {
+            (true, true) => "approved",
+            (true, false) => "approved, and unchanged since",
+            (false, _) => "WAITS for an administrator's approval (`test review`)",
+        };
+        lines.push(format!("Setup    {state}"));
+    }
+    let Some(trial) = &found.trial else { return lines };
+    lines.push(match trial.state() {
+        CheckState::Checked => "Trial    found no problem".into(),
+        CheckState::Failed => format!("Trial    FOUND {}", text::count(trial.problems.len(), "problem", "problems")),
+        CheckState::Running => "Trial    is running; `test show` will have its findings".into(),
+        CheckState::Waiting | CheckState::Unspecified => "Trial    waits for a runner".into(),
+    });
+    for (label, findings) in [("PROBLEM", &trial.problems), ("Note", &trial.notes)] {
+        for (index, line) in findings.iter().flat_map(|finding| correct_note(finding).lines().enumerate()) {
+            lines.push(format!("{:<8} {}", if index == 0 { label } else { "" }, text::clean(line)));
+        }
+    }
+    lines
+}
+
+/// Converts a trial run to JSON.
+pub fn to_json(trial: &v1::Trial) -> Value {
+    json!({
+        "state": json::enum_name(trial.state().as_str_name(), "CHECK_STATE"),
+        "problems": trial.problems, "notes": trial.notes.iter().map(|note| correct_note(note)).collect::<Value>(),
+        "needs_approval": trial.needs_approval,
+    })
+}

@@ -1,0 +1,159 @@
+//! Runs the `course` subcommands.
+
+use lectern_cli::courses::course;
+use lectern_cli::json;
+use lectern_proto::v1;
+use lectern_session::args::CourseArg;
+use lectern_session::{Result, Session, input, output};
+use lectern_text as text;
+use serde_json::json;
+
+use super::{retention, time_zone};
+use crate::courses::course::args::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
+use crate::courses::folder;
+use crate::courses::folder::convert;
+use crate::results::final_grades;
+use crate::rule_change;
+
+pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
+    match command {
+        CourseCommand::Create(args) => create(args, session).await,
+        CourseCommand::Update(args) => update(args, session).await,
+        CourseCommand::Publish { course } => set_state(&course, v1::CourseState::Available, session).await,
+        CourseCommand::Unpublish { course } => set_state(&course, v1::CourseState::Unpublished, session).await,
+        CourseCommand::Complete { course } => {
+            final_grades::command::wait(&course, session).await?;
+            final_grades::command::warn(&course, session).await?;
+            set_state(&course, v1::CourseState::Completed, session).await?;
+            if !session.is_json() {
+                output::note(&format!("To change or post grades, reopen it: course publish {course}"));
+            }
+            Ok(())
+        }
+        CourseCommand::Delete { course, with_work, preview, yes } => {
+            delete(&course, DeleteOptions { with_work, preview, yes }, session).await
+        }
+        CourseCommand::Convert(args) => convert::run(&args, session),
+        CourseCommand::Retention(args) => retention::run(args, session).await,
+        CourseCommand::List { all, term } => course::list(all, term, session).await,
+        CourseCommand::Accept { course } => course::answer_invitation(&course, true, session).await,
+        CourseCommand::Decline { course } => course::answer_invitation(&course, false, session).await,
+        CourseCommand::Show { course } => course::show(&course, session).await,
+        CourseCommand::Init { dir } => folder::init(&dir, session),
+        CourseCommand::Check { dir } => Box::pin(folder::check(&dir, session)).await,
+        CourseCommand::Plan(args) => Box::pin(folder::plan(&args, session)).await,
+        CourseCommand::Apply(args) => Box::pin(folder::apply(&args, session)).await,
+        CourseCommand::Pull(args) => Box::pin(folder::pull(&args, session)).await,
+        CourseCommand::Load { dir } => Box::pin(folder::load(&dir, session)).await,
+        CourseCommand::Export(args) => Box::pin(folder::export(&args, session)).await,
+        CourseCommand::Import(args) => Box::pin(folder::import(&args, session)).await,
+        CourseCommand::Copy(args) => Box::pin(folder::copy_command(&args, session)).await,
+    }
+}
+
+async fn create(args: CreateCourseArgs, session: &Session) -> Result<()> {
+    let time_zone =
+        if args.time_zone.is_empty() { time_zone::current_default_zone(session).await? } else { args.time_zone };
+    let request = v1::CreateCourseRequest {
+        code: if args.code.is_empty() { args.slug.clone() } else { args.code },
+        slug: args.slug,
+        title: args.title,
+        term: args.term,
+        time_zone,
+        syllabus: args.syllabus.as_deref().map(input::read_text).transpose()?.unwrap_or_default(),
+        instructor: args.instructor,
+    };
+    let created = session.call(request).await?.course.unwrap_or_default();
+    session.show(json::course(&created), || {
+        let (slug, zone) = (&created.slug, text::clean(&created.time_zone));
+        format!("Created {slug}. Its dates are in {zone}.\nTo show it to students: course publish {slug}")
+    })
+}
+
+async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
+    let example = match (&args.time_zone, args.keep_times) {
+        (Some(zone), None) if !session.is_json() => time_zone::Example::find(&args.course, zone, session).await?,
+        _ => None,
+    };
+    let may_ask = input::is_interactive(session) && !args.consent.yes && !args.consent.dry_run;
+    let keep_times = match &example {
+        Some(example) if may_ask => example.ask()?,
+        _ => args.keep_times.unwrap_or(false),
+    };
+    if keep_times {
+        crate::rule_change::require_new_server("keeping the times of day", session).await?;
+    }
+    let request = v1::UpdateCourseRequest {
+        course: args.course.to_string(),
+        keep_times,
+        code: args.code,
+        title: args.title,
+        term: args.term,
+        time_zone: args.time_zone,
+        syllabus: args.syllabus.as_deref().map(input::read_text).transpose()?,
+        state: None,
+        grace_seconds: args.grace_seconds,
+        tutor_mode: args.tutor.map(|mode| v1::TutorMode::from(mode).into()),
+        student_quota_bytes: args.student_quota_bytes,
+        course_quota_bytes: args.course_quota_bytes,
+        base_revision: args.base,
+        sis_course_id: args.sis_id,
+        with_work: false,
+        bind_formulas_like: String::new(),
+        lower: false,
+    };
+    let Some(response) = rule_change::command::apply(request, args.consent, session).await? else { return Ok(()) };
+    let changed = response.course.unwrap_or_default();
+    let mut value = json::course(&changed);
+    if keep_times {
+        value["moved_dates"] = response.moved_dates.into();
+    }
+    session.show(value, || course::describe(&changed))?;
+    if keep_times && !session.is_json() {
+        output::note(&time_zone::moved_message(response.moved_dates));
+    } else if let Some(example) = example.filter(|_| !may_ask) {
+        output::note(&example.advice(&args.course, &changed.time_zone));
+    }
+    Ok(())
+}
+
+/// Changes a course's state and prints the new state.
+async fn set_state(course: &CourseArg, state: v1::CourseState, session: &Session) -> Result<()> {
+    let request =
+        v1::UpdateCourseRequest { course: course.to_string(), state: Some(state.into()), ..Default::default() };
+    let changed = session.call(request).await?.course.unwrap_or_default();
+    session.show(json::course(&changed), || {
+        format!("{course} is {}.", json::enum_name(changed.state().as_str_name(), "COURSE_STATE"))
+    })
+}
+
+/// The options of `course delete`.
+struct DeleteOptions {
+    with_work: bool,
+    preview: bool,
+    yes: bool,
+}
+
+/// Deletes a course. Deletion can't be undone, so the user must confirm by typing the course's short name, unless
+/// `--yes` was given.
+async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -> Result<()> {
+    let found = course::get(course, session).await?;
+    let (slug, title) = (found.slug, text::clean(&found.title));
+    let mut question = format!("Delete {slug} ({title}) for good, with its materials, assignments and threads?");
+    if options.preview || options.with_work {
+        let preview = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
+        let work = retention::describe_course_work(&preview);
+        if options.preview {
+            let value = retention::preview_json(&preview);
+            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", retention::BACKUPS_NOTICE));
+        }
+        question = format!("Delete {slug} ({title}) for good, with {work}, and all grades?");
+    }
+    if !options.yes && !input::confirm_name(&question, &slug)? {
+        return session.show(json!({"deleted": false}), || "Nothing was changed.".into());
+    }
+    let state = Some(v1::CourseState::Deleted.into());
+    let with_work = options.with_work;
+    session.call(v1::UpdateCourseRequest { course: found.course_id, state, with_work, ..Default::default() }).await?;
+    session.show(json!({"deleted": true, "course": slug}), || format!("Deleted {slug}."))
+}

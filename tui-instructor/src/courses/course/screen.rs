@@ -1,0 +1,109 @@
+//! The administrator's list of all courses on the server.
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::Line;
+
+use super::form;
+use super::keys::{COURSES_SCOPE, TERMS};
+use crate::admin::terms::screen::Terms;
+use crate::app::course_screen::{CourseScreen, Section};
+use crate::app::effects::{Effect, Message, Read};
+use crate::app::program::Cx;
+use crate::legacy::import;
+use crate::legacy::listing::{Listing, Rows, screen_of};
+use crate::ui::keys::{DELETE_COURSE, IMPORT};
+
+/// Lists all courses on the server.
+pub struct Courses;
+
+impl Listing for Courses {
+    type Row = v1::Course;
+    type Value = Vec<v1::Course>;
+
+    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE_COURSE];
+    const NO_SELECTION_MESSAGE: &'static str = "No course is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        &COURSES_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let table = Table::new(columns(), |course: &v1::Course| course.course_id.clone(), "No courses yet.");
+        List::new(table, "the courses")
+    }
+
+    fn title(&self) -> String {
+        "all courses".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        "All courses".into()
+    }
+
+    fn course(&self) -> Option<&str> {
+        None
+    }
+
+    fn read(&self) -> Effect {
+        Effect::Read(Read::AllCourses)
+    }
+
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
+        if let Message::AllCourses(courses) = message { Some(courses) } else { None }
+    }
+
+    fn open(&self, course: &v1::Course, cx: &mut Cx<'_>) -> bool {
+        cx.push(CourseScreen::new(&course.slug, Section::Assignments));
+        true
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected()) {
+            (TERMS, _) => cx.push(screen_of(Terms)),
+            (IMPORT, _) => cx.push(import::roster("")),
+            (DELETE_COURSE, Some(course)) => cx.push(form::deletion(&course.slug, &course.title)),
+            _ => return false,
+        }
+        true
+    }
+}
+
+fn state_label(course: &v1::Course) -> &'static str {
+    match course.state() {
+        v1::CourseState::Unpublished => "unpublished",
+        v1::CourseState::Available => "available",
+        v1::CourseState::Completed => "completed",
+        v1::CourseState::Deleted => "deleted",
+        v1::CourseState::Unspecified => "",
+    }
+}
+
+/// Returns the sort key for the term column: the start date, then the name. Terms without a date sort by name.
+fn term_key(course: &v1::Course) -> (Option<i64>, &str) {
+    (course.in_term.as_ref().and_then(|term| term.starts_at_ms), &course.term)
+}
+
+fn columns() -> Vec<Column<v1::Course>> {
+    type Row = v1::Course;
+    vec![
+        Column::new("course", Width::Fixed(12), |it: &Row, _| Line::raw(it.slug.clone()))
+            .sorted_by(|a, b| a.slug.cmp(&b.slug)),
+        Column::new("title", Width::Fill(1), |it: &Row, _| Line::raw(it.title.clone()))
+            .min_width(24)
+            .sorted_by(|a, b| a.title.cmp(&b.title)),
+        Column::new("term", Width::Fixed(14), |it: &Row, _| Line::raw(it.term.clone()))
+            .drop_order(2)
+            .sorted_by(|a, b| term_key(a).cmp(&term_key(b))),
+        Column::new("state", Width::Fixed(11), |it: &Row, _| Line::raw(state_label(it)))
+            .drop_order(1)
+            .sorted_by(|a, b| a.state.cmp(&b.state)),
+        Column::new("students", Width::Fixed(8), |it: &Row, _| Line::raw(it.student_count.to_string()))
+            .right()
+            .sorted_by(|a, b| a.student_count.cmp(&b.student_count)),
+    ]
+}

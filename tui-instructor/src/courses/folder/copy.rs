@@ -1,0 +1,265 @@
+//! The `course copy` subcommand, which copies a course for another term and shifts its dates.
+
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use lectern_archive::{Course, Parts, Shift, first_date, normalize};
+use lectern_cli::json;
+use lectern_client::OnProgress;
+use lectern_proto::v1;
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
+use lectern_text::table::{cut, keep};
+use serde_json::{Value, json};
+
+use super::create::{self, CreateOptions, IfExisting, Outcome};
+use super::engine::Wanted;
+use super::files::Files;
+use super::first_day::FirstDay;
+use super::live::Live;
+use super::{Listener, invalid};
+use crate::courses::course::args::CopyCourseArgs;
+use crate::ui::dates;
+
+/// The feature level from which the server stores what formulas refer to.
+const BOUND_FORMULAS_LEVEL: u32 = 11;
+
+/// The options for copying a course.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CopyOptions {
+    /// The course to copy.
+    pub from: String,
+    /// The slug of the new course.
+    pub to: String,
+    /// The new day for the course's earliest date, such as `2027-04-12`. All other dates move by the same amount.
+    pub start: Option<String>,
+    /// How far to move all dates, such as `26w`. Only used if `start` is `None`.
+    pub shift: Option<String>,
+    /// The new course's title. `None` keeps the original title.
+    pub title: Option<String>,
+    /// The new course's term.
+    pub term: String,
+    /// The new course's instructor. If empty, the caller becomes the instructor.
+    pub instructor: String,
+    /// Whether announcements are copied.
+    pub announcements: bool,
+    /// Whether to add the missing parts if a course with the new slug already exists.
+    pub add: bool,
+}
+
+/// An assignment's due date in the original course and in the copy.
+struct DueDateChange {
+    assignment: String,
+    title: String,
+    before: Option<i64>,
+    after: Option<i64>,
+}
+
+/// How the copy differs from its original.
+struct Summary {
+    due: Vec<DueDateChange>,
+    zone: TimeZone,
+    first_day: FirstDay,
+}
+
+pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
+    let options = CopyOptions {
+        from: args.from.to_string(),
+        to: args.to.clone(),
+        start: args.start.clone(),
+        shift: args.shift.clone(),
+        title: args.title.clone(),
+        term: args.term.clone(),
+        instructor: args.instructor.clone(),
+        announcements: args.announcements,
+        add: args.add,
+    };
+    let (summary, made) = if args.preview {
+        dry_run(&options, session).await?
+    } else {
+        super::with_terminal_listener(session, async |listener| copy_with_listener(&options, listener, session).await)
+            .await?
+    };
+    show(args, &summary, &made, session)
+}
+
+/// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
+async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Summary, Outcome)> {
+    let (source, wanted, summary) = prepare(options, session).await?;
+    let (seed, quiet) = (seed(&source, options), Listener { note: &|_| {}, progress: &|_| {} });
+    let made = create::preview(&create_options(options, &seed, quiet), &wanted, session).await?;
+    Ok((summary, made))
+}
+
+/// Reads the original course. Returns the original, the planned copy, and how they differ.
+async fn prepare(options: &CopyOptions, session: &Session) -> Result<(Live, Wanted, Summary)> {
+    let source = Box::pin(Live::read(&options.from, &Course::default(), true, session)).await?;
+    // Build the copy from `parts`, which omits the quizzes' access codes. The copy needs new codes, because last term's
+    // students know the old ones.
+    let (mut course, zone) = apply_options(options, source.parts.to_course().map_err(invalid)?)?;
+    normalize(&mut course);
+    let first_day = FirstDay::prepare(&mut course, &source);
+    let summary = Summary { due: due_dates(&source.course, &course), zone, first_day };
+    let mut original = source.course.clone();
+    original.about.slug.clone_from(&options.to);
+    let original = Some(Parts::of(&original).map_err(invalid)?);
+    Ok((source, Wanted { course, original, ..Wanted::default() }, summary))
+}
+
+/// Returns the number of assignments, and rows that describe their due dates and the first day. Changes nothing.
+pub async fn preview(options: &CopyOptions, session: &Session) -> Result<(usize, Vec<(String, String)>)> {
+    let (Summary { due, zone, first_day }, _) = dry_run(options, session).await?;
+    let describe = |due: DueDateChange| match due.after {
+        Some(_) => format!(
+            "due {}; in {} it was {}",
+            format_time(due.after, &zone),
+            options.from,
+            format_time(due.before, &zone)
+        ),
+        None => "no due date".into(),
+    };
+    Ok((
+        due.len(),
+        due.into_iter().map(|due| (due.assignment.clone(), describe(due))).chain(first_day.rows()).collect(),
+    ))
+}
+
+/// Creates the copy as an unpublished course. Keeps anything that an interrupted run already created.
+pub async fn copy(options: &CopyOptions, progress: OnProgress<'_>, session: &Session) -> Result<()> {
+    // Discard the notes. They are about permissions and about adding to an existing course, and the course screen shows
+    // both.
+    copy_with_listener(options, Listener { note: &|_| {}, progress }, session).await.map(|_| ())
+}
+
+async fn copy_with_listener(
+    options: &CopyOptions,
+    listener: Listener<'_>,
+    session: &Session,
+) -> Result<(Summary, Outcome)> {
+    let (source, wanted, summary) = prepare(options, session).await?;
+    let (seed, mut files) = (seed(&source, options), Files::new(source.places.clone())?);
+    let how = create_options(options, &seed, listener);
+    let before = create::course(&how, &wanted.course, session).await?;
+    let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
+    // With `--add`, the course may have grades that depend on its own bindings.
+    if !options.add && session.has_feature_level(BOUND_FORMULAS_LEVEL).await? {
+        let request = v1::UpdateCourseRequest {
+            course: options.to.clone(),
+            bind_formulas_like: source.course_id.clone(),
+            ..Default::default()
+        };
+        session.call(request).await?;
+    }
+    Ok((summary, made))
+}
+
+/// Returns a string that identifies this copy, so that an interrupted run can be resumed. The string includes the start
+/// date and the shift, because these two options determined the dates of the parts already created.
+fn seed(source: &Live, options: &CopyOptions) -> String {
+    format!("copy of {}, {:?}, {:?}", source.course_id, options.start, options.shift)
+}
+
+fn create_options<'a>(options: &'a CopyOptions, seed: &'a str, listener: Listener<'a>) -> CreateOptions<'a> {
+    let existing = if options.add { IfExisting::Add } else { IfExisting::Refuse };
+    CreateOptions { instructor: &options.instructor, existing, seed: seed.as_bytes(), listener }
+}
+
+/// Shifts the course's dates and applies the other options. Returns the changed course and its time zone.
+fn apply_options(options: &CopyOptions, mut course: Course) -> Result<(Course, TimeZone)> {
+    let zone = dates::zone(&course.about.time_zone)?;
+    let days = match (&options.start, &options.shift) {
+        (Some(day), _) => {
+            let start: Date =
+                day.parse().map_err(|_| Error::usage(format!("`{day}` is not a date; write it as 2027-04-12")))?;
+            let first = first_date(&course, &zone);
+            first.map_or(0, |first| Shift::between(first, start, zone.clone()).days)
+        }
+        (None, Some(shift)) => parse_shift(shift).map_err(Error::usage)?,
+        (None, None) => {
+            return Err(Error::usage(
+                "say when the new course starts, with --start 2027-04-12, or how far to move its dates, with --shift \
+                 26w",
+            ));
+        }
+    };
+    Shift { days, zone: zone.clone() }.course(&mut course).map_err(|problem| Error::usage(problem.to_string()))?;
+    course.about.slug.clone_from(&options.to);
+    course.about.term.clone_from(&options.term);
+    if let Some(title) = &options.title {
+        course.about.title.clone_from(title);
+    }
+    if !options.announcements {
+        course.announcements.clear();
+    }
+    Ok((course, zone))
+}
+
+/// Parses a shift such as `26w`, `182d` or `-7d` into a number of days.
+fn parse_shift(text: &str) -> std::result::Result<i64, String> {
+    let problem = || format!("`{text}` is not a number of weeks or days; write 26w or 182d");
+    let (number, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(problem)?;
+    let number: i64 = number.trim_start_matches('+').parse().map_err(|_| problem())?;
+    match unit {
+        "d" => Ok(number),
+        "w" => number.checked_mul(7).ok_or_else(problem),
+        _ => Err(problem()),
+    }
+}
+
+fn due_dates(before: &Course, after: &Course) -> Vec<DueDateChange> {
+    let both = before.assignments.iter().zip(&after.assignments);
+    both.map(|(before, after)| DueDateChange {
+        assignment: before.slug.clone(),
+        title: before.title.clone(),
+        before: before.due_at,
+        after: after.due_at,
+    })
+    .collect()
+}
+
+/// Formats a time in `zone`, or returns a dash if there is none.
+fn format_time(ms: Option<i64>, zone: &TimeZone) -> String {
+    match ms.map(jiff::Timestamp::from_millisecond) {
+        Some(Ok(time)) => time.to_zoned_datetime(zone.clone()).strftime("%a %Y-%m-%d %H:%M").to_string(),
+        _ => "–".into(),
+    }
+}
+
+fn show(args: &CopyCourseArgs, summary: &Summary, outcome: &Outcome, session: &Session) -> Result<()> {
+    let Summary { due, zone, first_day } = summary;
+    let date = |due: &DueDateChange| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
+    let value = json!({
+        "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": outcome.made,
+        "differences": outcome.differences_json, "first_day": first_day.to_json(),
+        "assignments": due.iter().map(date).collect::<Value>(),
+    });
+    session.show(value, || {
+        let rows = due.iter().map(|due| {
+            vec![due.assignment.clone(), due.title.clone(), format_time(due.before, zone), format_time(due.after, zone)]
+        });
+        let columns = [keep("assignment"), cut("title"), keep("was due"), keep("is due")];
+        let table = text::table(&columns, rows, "The course has no assignments.");
+        let (to, made) = (&args.to, outcome.made.join(", "));
+        let end = match (made.is_empty(), args.preview) {
+            (true, _) => format!("{to}: nothing to copy."),
+            (false, true) => format!("Nothing was created yet. The copy would have {made}."),
+            (false, false) => {
+                format!("{to}: created {made}. Check it, then show it to students: course publish {to}")
+            }
+        };
+        let first_day = if made.is_empty() { Vec::new() } else { first_day.describe(to) };
+        [vec![table], first_day, vec![end]].concat().join("\n\n") + &outcome.differences_text()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_shift_in_days_or_weeks() {
+        assert_eq!([parse_shift("26w"), parse_shift("+3d"), parse_shift("-7d")], [Ok(182), Ok(3), Ok(-7)]);
+        for invalid in ["", "w", "3", "3m", "é", "soon", "9999999999999999999w"] {
+            assert!(parse_shift(invalid).is_err(), "{invalid}");
+        }
+    }
+}

@@ -1,0 +1,236 @@
+//! Creates a course for `course load`, `course import` and `course copy`, or adds missing parts (assignments, modules
+//! and so on) to an existing course. Existing parts are not changed.
+
+use lectern_archive::merge::{Detail, Difference, Side, is_set_after_creation};
+use lectern_archive::{Assignment, Course, Item, Kind, Parts};
+use lectern_proto::v1;
+use lectern_session::{Error, Result, Session};
+use serde_json::Value;
+
+use super::engine::{Comparison, Wanted};
+use super::files::Files;
+use super::journal::{self, ExistingCourse, Journal};
+use super::live::Live;
+use super::report::{self, Direction, Reporter};
+use super::steps::Options;
+use super::{Listener, invalid};
+use crate::rule_change;
+
+/// Options for creating a course.
+pub struct CreateOptions<'a> {
+    /// The instructor's username. If empty, the caller becomes the instructor.
+    pub instructor: &'a str,
+    /// What to do if an unrelated course already has the same slug.
+    pub existing: IfExisting,
+    /// Identifies the input that the course is created from. If an earlier run with the same seed was interrupted, this
+    /// run resumes it.
+    pub seed: &'a [u8],
+    pub listener: Listener<'a>,
+}
+
+/// What to do if the course already exists, and wasn't created by an earlier run of the same command.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum IfExisting {
+    Refuse,
+    /// Add the missing parts from a different course. The existing course's merge base is ignored, because its keys are
+    /// unrelated to those of the other course.
+    Add,
+    /// Add the missing parts from the course's own folder, using the course's merge base.
+    AddOwn,
+}
+
+/// The result of loading, importing or copying a course: the parts that were created, and existing parts that differ.
+#[derive(Default)]
+pub struct Outcome {
+    /// Counts of the created parts, such as "2 modules".
+    pub made: Vec<String>,
+    /// A report that lists the parts that already exist with different settings, or `None` if there are none.
+    pub differences: Option<String>,
+    pub differences_json: Value,
+}
+
+impl Outcome {
+    /// Returns the differences as a paragraph to append to a message.
+    pub fn differences_text(&self) -> String {
+        self.differences.as_ref().map(|text| format!("\n\n{text}")).unwrap_or_default()
+    }
+}
+
+pub fn request(wanted: &Course, instructor: &str) -> v1::CreateCourseRequest {
+    let about = wanted.about.clone();
+    v1::CreateCourseRequest {
+        slug: about.slug,
+        code: about.code,
+        title: about.title,
+        term: about.term,
+        time_zone: about.time_zone,
+        syllabus: about.syllabus,
+        instructor: instructor.into(),
+    }
+}
+
+/// Fails if the user isn't allowed to create the course or, if it already `exists`, to add content to it. Also fails if
+/// the course uses a feature that the server is too old for.
+pub async fn check_rights(wanted: &Course, instructor: &str, exists: bool, session: &Session) -> Result<()> {
+    if let Some(feature) = new_feature(wanted) {
+        rule_change::require_new_server(feature, session).await?;
+    }
+    match session.call(v1::CheckCourseRequest { course: Some(request(wanted, instructor)), add: exists }).await {
+        Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(journal::hidden_course_error(&wanted.about.slug)),
+        other => other.map(drop),
+    }
+}
+
+/// Names a setting of the course that a server before version 0.3 would silently ignore.
+fn new_feature(course: &Course) -> Option<&'static str> {
+    let policy = course.policy.to_message();
+    let any = |has: fn(&Assignment) -> bool| course.assignments.iter().any(has);
+    let has_weights = |item: &Item| item.content().is_ok_and(|it| it.options.iter().any(|option| option.weight != 0));
+    let has_late_rule = policy.late_rule.is_some() || course.groups.iter().any(|group| group.late_rule.is_some());
+    let features = [
+        (has_late_rule || any(|it| it.late_rule.is_some()), "a late rule"),
+        (!policy.allowances.is_empty(), "an allowance"),
+        (policy.days_off.is_some(), "a list of days off"),
+        (!policy.columns.is_empty() || !policy.results.is_empty(), "a calculated column or result table"),
+        (policy.show_points, "`show_points`"),
+        (any(|it| !it.prerequisite.is_empty()), "a prerequisite"),
+        (any(|it| it.points_for_submitting), "`points_for_submitting`"),
+        (any(|it| !it.sections.is_empty()), "an assignment for some sections"),
+        (course.announcements.iter().any(|it| !it.sections.is_empty()), "an announcement for some sections"),
+        (course.checkers.iter().any(|it| it.history || it.total > 0), "a checker's `history` or `total`"),
+        (course.items.iter().any(has_weights), "an option's `weight`"),
+    ];
+    features.into_iter().find(|(is_used, _)| *is_used).map(|(_, name)| name)
+}
+
+/// Checks that the course may be created or added to. Returns whether it already exists, and if so, whether an earlier
+/// run of this command created it.
+async fn check(options: &CreateOptions<'_>, wanted: &Course, session: &Session) -> Result<ExistingCourse> {
+    let slug = &wanted.about.slug;
+    let existing = Journal::new(slug, options.seed, session).check_existing(slug, session).await?;
+    if existing == ExistingCourse::Other && options.existing == IfExisting::Refuse {
+        return Err(slug_taken_error(slug));
+    }
+    check_rights(wanted, options.instructor, existing != ExistingCourse::Nothing, session).await?;
+    Ok(existing)
+}
+
+fn slug_taken_error(slug: &str) -> Error {
+    Error::usage(format!(
+        "a course {slug} exists already, and nothing was changed; choose another name, or add what is missing with \
+         --add"
+    ))
+}
+
+/// Returns the parts that would be created, without changing anything. Fails if creating the course would be refused.
+pub async fn preview(options: &CreateOptions<'_>, wanted: &Wanted, session: &Session) -> Result<Outcome> {
+    let before = check(options, &wanted.course, session).await?;
+    let live = match before {
+        ExistingCourse::Nothing => Live::empty(&wanted.course)?,
+        ExistingCourse::Ours | ExistingCourse::Other => read(options, before, wanted, session).await?,
+    };
+    let comparison = compare(before, wanted, live)?;
+    Ok(outcome(before, &comparison))
+}
+
+/// Creates an empty, unpublished course, unless it already exists. Returns whether it existed, and if so, whether an
+/// earlier run of this command created it.
+pub async fn course(options: &CreateOptions<'_>, wanted: &Course, session: &Session) -> Result<ExistingCourse> {
+    let (slug, before) = (&wanted.about.slug, check(options, wanted, session).await?);
+    if before != ExistingCourse::Other {
+        let journal = Journal::new(slug, options.seed, session);
+        if journal.create(request(wanted, options.instructor), session).await?.is_some() {
+            return Ok(before);
+        }
+    }
+    if options.existing == IfExisting::Refuse {
+        return Err(slug_taken_error(slug));
+    }
+    (options.listener.note)(&format!("{slug} exists already; adding what is missing"));
+    Ok(ExistingCourse::Other)
+}
+
+/// Creates the course's missing parts, such as assignments and modules. Also completes any parts that an interrupted
+/// run left half created.
+pub async fn contents(
+    options: &CreateOptions<'_>,
+    before: ExistingCourse,
+    wanted: &Wanted,
+    files: &mut Files,
+    session: &Session,
+) -> Result<Outcome> {
+    let comparison = compare(before, wanted, read(options, before, wanted, session).await?)?;
+    let plan = comparison.plan(wanted, &split(before, &comparison).0, Options::default())?;
+    Box::pin(comparison.run(wanted, &plan, files, options.listener, session)).await?;
+    Ok(outcome(before, &comparison))
+}
+
+async fn read(options: &CreateOptions<'_>, before: ExistingCourse, wanted: &Wanted, session: &Session) -> Result<Live> {
+    let with_base = before != ExistingCourse::Other || options.existing == IfExisting::AddOwn;
+    Box::pin(Live::read(&wanted.course.about.slug, &wanted.course, with_base, session)).await
+}
+
+fn compare(before: ExistingCourse, wanted: &Wanted, live: Live) -> Result<Comparison> {
+    let mut base = live.base.clone().unwrap_or_default();
+    if live.base.is_none() && before == ExistingCourse::Ours {
+        // We are resuming an interrupted run, but the server is too old to store a merge base, which would record that
+        // run's progress. Treat every part as unfinished.
+        base.begin(&Parts::of(&wanted.course).map_err(invalid)?, &Parts::default());
+    }
+    Comparison::new(wanted, live, base)
+}
+
+/// Returns the differences to apply, and the differences to only report. The former create a part of the course, or
+/// finish creating one. The latter would change an existing part.
+fn split(before: ExistingCourse, comparison: &Comparison) -> (Vec<&Difference>, Vec<&Difference>) {
+    let has_policy = comparison.live.parts.of_kind(Kind::Policy).any(|policy| !policy.fields.is_empty());
+    // Repeating a load, import or copy recreates a missing part, even if the merge base shows that somebody deleted it.
+    let is_missing = |it: &Difference| it.detail == Detail::OnlyInFolder;
+    let is_creation = |difference: &&Difference| {
+        let (part, field) = (&difference.part, difference.field());
+        (difference.side == Side::Folder || is_missing(difference))
+            && match (part.kind, field) {
+                (_, None) => true,
+                (Kind::Course, _) => before != ExistingCourse::Other,
+                (Kind::Policy, _) => !has_policy,
+                (kind, Some(field)) => comparison.base.is_pending(part) && is_set_after_creation(kind, field),
+            }
+    };
+    let is_from_input = |it: &&Difference| {
+        is_missing(it) || (it.side != Side::Server && matches!(it.detail, Detail::OnlyInFolder | Detail::Field { .. }))
+    };
+    comparison.differences.iter().filter(is_from_input).partition(is_creation)
+}
+
+fn outcome(before: ExistingCourse, comparison: &Comparison) -> Outcome {
+    let (created, mut others) = split(before, comparison);
+    let mut kinds: Vec<Kind> = created.iter().filter(|it| it.field().is_none()).map(|it| it.part.kind).collect();
+    kinds.extend(created.iter().map(|it| it.part.kind).find(|kind| *kind == Kind::Policy));
+    let course = (before == ExistingCourse::Nothing).then(|| "1 course".to_owned());
+    // Only report differences in the course's general settings, such as its title, if a merge base is in use. Without
+    // one, the input may come from another course, whose settings are expected to differ.
+    others.retain(|it| it.part.kind != Kind::Course || comparison.live.base.is_some());
+    let reporter = Reporter::new(&comparison.live.course.about.time_zone);
+    Outcome {
+        made: course.into_iter().chain(report::count(&kinds)).collect(),
+        differences: reporter.section("These differ, and were not changed:", &others, Direction::Undecided),
+        differences_json: reporter.to_json(&others, Direction::FromFolder),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_archive::{LatePolicy, normalize};
+
+    use super::*;
+
+    #[test]
+    fn simple_late_policy_is_supported_by_old_servers() {
+        let mut course = Course::default();
+        course.policy.late = Some(LatePolicy { deduct: 1_000, every: "day".into(), floor: 0 });
+        normalize(&mut course);
+        assert_eq!(new_feature(&course), None);
+        course.policy.late_rule.as_mut().unwrap().closes_after_seconds = Some(0);
+        assert_eq!(new_feature(&course), Some("a late rule"));
+    }
+}

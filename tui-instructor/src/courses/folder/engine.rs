@@ -1,0 +1,186 @@
+//! Compares the wanted state of a course with the live course on the server. The caller chooses which of the
+//! differences to apply to the live course.
+//!
+//! This is a three-way merge. Its base records each field as it was last applied, which shows whether the folder or the
+//! server has changed the field since.
+
+use std::collections::BTreeSet;
+
+use lectern_archive::merge::{self, Difference, History};
+use lectern_archive::{Base, Course, Fault, Kind, PartId, Parts, normalize};
+use lectern_files::scratch::Scratch;
+use lectern_session::{Error, Result, Session};
+
+use super::files::Files;
+use super::live::{Live, save_base};
+use super::steps::{self, Options, Step};
+use super::{Listener, invalid, send};
+
+/// The desired state of a course, read from a folder, an archive or another course.
+#[derive(Clone, Default)]
+pub struct Wanted {
+    /// The desired course, in normalized form. Its slug selects the course to change on the server.
+    pub course: Course,
+    /// The date fields that were given relative to today. Such a date is only used when its part (an assignment, for
+    /// example) is first created.
+    pub relative_dates: BTreeSet<(PartId, String)>,
+    /// Hashes of the values that `course pull` has written into the folder. They keep later edits of those values from
+    /// looking like conflicts.
+    pub pulled: BTreeSet<String>,
+    /// When copying a course, the course that is being copied. It is recorded as the new course's merge base, instead
+    /// of `course`. The shifted dates then look like edits made on the server, so `course pull` can write them into the
+    /// original course's folder.
+    pub original: Option<Parts>,
+}
+
+/// The differences between the desired state of a course and its current state on the server.
+pub struct Comparison {
+    /// The parts of the wanted course. If a part already exists, its relative dates are replaced with the dates on the
+    /// server.
+    pub parts: Parts,
+    pub live: Live,
+    pub base: Base,
+    pub differences: Vec<Difference>,
+}
+
+/// The API calls that apply a chosen set of differences to the course on the server.
+pub struct Plan {
+    target: Parts,
+    pub steps: Vec<Step>,
+}
+
+impl Comparison {
+    /// Compares the desired course with the course on the server. `base` is the merge base, which records each field as
+    /// it was last applied. If the server stores none, the caller passes a substitute, such as an empty one.
+    pub fn new(wanted: &Wanted, live: Live, mut base: Base) -> Result<Self> {
+        let mut parts = Parts::of(&wanted.course).map_err(invalid)?;
+        merge::settle(&mut parts, &live.parts, &wanted.relative_dates);
+        base.forget_replaced(&live.ids);
+        let history = History { base: &base, pulled: &wanted.pulled, initial: &wanted.relative_dates };
+        let differences = merge::compare(&parts, &live.parts, history);
+        Ok(Self { parts, live, base, differences })
+    }
+
+    /// Returns the course that results from applying the `chosen` differences to the live course. Fails if the result
+    /// is invalid.
+    pub fn merge(&self, chosen: &[&Difference]) -> Result<(Course, Parts)> {
+        let clash = |fault: Fault| {
+            let key = &fault.part.key;
+            Error::local_file(format!(
+                "the changes in the folder and on the server don't fit together, so nothing was changed. In {}, {}. \
+                 Correct it on either side, or choose one side with --overwrite {key}",
+                fault.part, fault.message
+            ))
+        };
+        let mut course = merge::merge(&self.parts, &self.live.parts, chosen).to_course().map_err(clash)?;
+        normalize(&mut course);
+        let mut faults = lectern_archive::check(&course);
+        if !faults.is_empty() {
+            let known = lectern_archive::check(&self.live.course);
+            faults.retain(|fault| !known.contains(fault));
+        }
+        if let Some(fault) = faults.into_iter().next() {
+            return Err(clash(fault));
+        }
+        let parts = Parts::of(&course).map_err(clash)?;
+        Ok((course, parts))
+    }
+
+    /// Works out the calls that apply the `chosen` differences to the live course.
+    pub fn plan(&self, wanted: &Wanted, chosen: &[&Difference], options: Options) -> Result<Plan> {
+        let (mut course, target) = self.merge(chosen)?;
+        // Merging drops the quizzes' access codes, so copy them back from `wanted`. Only course archives in format
+        // version 1 contain such codes.
+        for quiz in &mut course.quizzes {
+            let source = wanted.course.quizzes.iter().find(|it| it.assignment == quiz.assignment);
+            if let (Some(code), Some(given)) =
+                (quiz.quiz.get_mut("access_code"), source.and_then(|it| it.quiz.get("access_code")))
+                && code.as_str() != Some("")
+                && given.as_str() != Some("")
+            {
+                code.clone_from(given);
+            }
+        }
+        Ok(Plan { steps: steps::plan(&course, &target, &self.live, options)?, target })
+    }
+
+    /// Sends the plan's API calls to the server. Also updates the course's merge base, if one was read from the server.
+    pub async fn run(
+        &self,
+        wanted: &Wanted,
+        plan: &Plan,
+        files: &mut Files,
+        listener: Listener<'_>,
+        session: &Session,
+    ) -> Result<()> {
+        files.add(&self.live.places);
+        let Some(stored) = &self.live.base else {
+            return send::run(&plan.steps, &self.live, files, listener, session).await;
+        };
+        let (slug, mut begun) = (&wanted.course.about.slug, self.base.clone());
+        begun.begin(&plan.target, &self.live.parts);
+        save_base(slug, &begun, stored, session).await?;
+        let result = send::run(&plan.steps, &self.live, files, listener, session).await;
+        if result.as_ref().is_err_and(Error::is_transient) {
+            return result;
+        }
+        let recorded = self.record(wanted, plan, result.is_ok(), &begun, session).await;
+        result.and(recorded)
+    }
+
+    async fn record(
+        &self,
+        wanted: &Wanted,
+        plan: &Plan,
+        is_complete: bool,
+        begun: &Base,
+        session: &Session,
+    ) -> Result<()> {
+        let slug = &wanted.course.about.slug;
+        let reread = if plan.steps.is_empty() {
+            None
+        } else {
+            Some(Box::pin(Live::read(slug, &wanted.course, true, session)).await?)
+        };
+        let (live, mut base) = (reread.as_ref().unwrap_or(&self.live), begun.clone());
+        match &wanted.original {
+            Some(original) if is_complete => {
+                // This course is a copy. Record every part of the original course in the merge base, so that
+                // announcements that weren't copied look as if they were deleted on the server. Otherwise, applying the
+                // original course's folder to the copy would post them again.
+                base.adopt(original, original, &live.ids);
+                base.record(original, Some(original), &live.parts, &live.ids);
+            }
+            _ => base.record(&self.parts, is_complete.then_some(&plan.target), &live.parts, &live.ids),
+        }
+        save_base(slug, &base, begun, session).await
+    }
+}
+
+/// Validates the test files of the assignments in `slugs`. Fails if a runner wouldn't be able to run them.
+pub async fn check_tests(
+    course: &Course,
+    slugs: &BTreeSet<String>,
+    files: &mut Files,
+    session: &Session,
+) -> Result<()> {
+    let scratch = Scratch::new()?;
+    let path = scratch.path().join("tests.zip");
+    for checker in &course.checkers {
+        for (name, tests) in [("tests", &checker.tests), ("public tests", &checker.public)] {
+            if slugs.contains(&checker.assignment) && !tests.is_empty() {
+                let bundle = files.bundle(tests, &path, session).await;
+                bundle.map_err(|error| Error::local_file(format!("the {name} of {}: {error}", checker.assignment)))?;
+            }
+        }
+    }
+    Ok(())
+}
+
+impl Plan {
+    /// Returns the slugs of the assignments whose tests the plan uploads.
+    pub fn uploaded_tests(&self) -> BTreeSet<String> {
+        let uploads = self.steps.iter().filter(|step| step.part.kind == Kind::Checker && step.files.is_some());
+        uploads.map(|step| step.part.key.clone()).collect()
+    }
+}

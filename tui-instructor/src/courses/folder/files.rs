@@ -1,0 +1,112 @@
+//! Fetches the contents of a course's files from a folder, an archive or the server.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::BufReader;
+use std::path::{Path, PathBuf};
+
+use lectern_archive::{Archive, StoredFile};
+use lectern_bundle::Bundle;
+use lectern_cli::coursework::transfer;
+use lectern_files::line_ends::to_lf;
+use lectern_files::scratch::Scratch;
+use lectern_proto::v1;
+use lectern_session::{Error, Result, Session};
+
+use super::{bundles, invalid};
+
+/// The location from which a file's content can be read.
+#[derive(Clone, Debug)]
+pub enum Place {
+    /// A local file, and the byte offset at which the content starts.
+    Local(PathBuf, usize),
+    /// A local file to which git added CRLF line ends, and the content's offset once they are LF again.
+    Converted(PathBuf, usize),
+    /// A file on the server.
+    Stored(v1::FileRef),
+    /// A file inside a zip file on the server.
+    Zipped(v1::FileRef),
+}
+
+/// The location of each file, keyed by the digest of its content.
+pub type Places = BTreeMap<String, Place>;
+
+/// The source of a course's files.
+pub struct Files {
+    places: Places,
+    /// The archive to read from if a file isn't listed in `places`.
+    archive: Option<Box<Archive<BufReader<File>>>>,
+    scratch: Scratch,
+}
+
+impl Files {
+    pub fn new(places: Places) -> Result<Self> {
+        Ok(Self { places, archive: None, scratch: Scratch::new()? })
+    }
+
+    pub fn of_archive(archive: Archive<BufReader<File>>) -> Result<Self> {
+        Ok(Self { archive: Some(Box::new(archive)), ..Self::new(Places::new())? })
+    }
+
+    /// Adds file locations. If a file already has a location, that location is kept.
+    pub fn add(&mut self, places: &Places) {
+        for (digest, place) in places {
+            self.places.entry(digest.clone()).or_insert_with(|| place.clone());
+        }
+    }
+
+    /// Returns a file's content. Fails if it doesn't match the file's digest.
+    pub async fn read(&mut self, file: &StoredFile, session: &Session) -> Result<Vec<u8>> {
+        let read_local = |path: &Path| fs::read(path).map_err(|error| Error::io(path, error));
+        let mut content: Vec<u8> = Vec::new();
+        match self.places.get(&file.digest).cloned() {
+            Some(Place::Local(path, offset)) => content.extend(read_local(&path)?.get(offset..).unwrap_or_default()),
+            Some(Place::Converted(path, offset)) => {
+                content.extend(to_lf(&read_local(&path)?).get(offset..).unwrap_or_default());
+            }
+            Some(Place::Stored(stored)) => content = transfer::download_bytes(&stored, session).await?,
+            Some(Place::Zipped(zip)) => {
+                let bytes = transfer::download_bytes(&zip, session).await?;
+                self.unpack(&bytes).map_err(|error| Error::io(&zip.name, error))?;
+                content = read_local(&self.scratch.path().join(&file.digest))?;
+            }
+            None => {
+                if let Some(archive) = &mut self.archive {
+                    archive.extract(file, &mut content).map_err(invalid)?;
+                }
+            }
+        }
+        if StoredFile::of("", &content).digest != file.digest {
+            return Err(Error::local_file(format!("{} has changed meanwhile; run the command again", file.name)));
+        }
+        Ok(content)
+    }
+
+    /// Extracts all files of a zip file to the scratch directory, so that the zip file is downloaded only once.
+    fn unpack(&mut self, zip: &[u8]) -> std::io::Result<()> {
+        bundles::unpack(zip, |file, content| {
+            let path = self.scratch.path().join(&file.digest);
+            fs::write(&path, content)?;
+            self.places.insert(file.digest, Place::Local(path, 0));
+            Ok(())
+        })
+    }
+
+    /// Writes a file's content to a new file at `path`.
+    pub async fn copy(&mut self, file: &StoredFile, path: &Path, session: &Session) -> Result<()> {
+        let content = self.read(file, session).await?;
+        fs::write(path, content).map_err(|error| Error::io(path, error))
+    }
+
+    /// Writes a zip file with an assignment's tests to `path`. Fails if runners can't run them.
+    pub async fn bundle(&mut self, tests: &[StoredFile], path: &Path, session: &Session) -> Result<Bundle> {
+        let mut contents = Vec::new();
+        for file in tests {
+            contents.push((file.clone(), self.read(file, session).await?));
+        }
+        bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
+        // The temporary path would mean nothing to the user.
+        let shown = path.display().to_string();
+        Bundle::open(path).map_err(|error| Error::local_file(error.to_string().replace(&shown, "the directory")))
+    }
+}

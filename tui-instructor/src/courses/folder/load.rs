@@ -1,0 +1,86 @@
+//! The `course load` subcommand, which creates a course from a folder, enrols its people and publishes it.
+
+use std::collections::BTreeSet;
+use std::path::{Component, Path};
+
+use lectern_proto::v1;
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
+use serde_json::json;
+
+use super::create::{self, CreateOptions, IfExisting};
+use super::directory::Directory;
+use super::engine;
+use super::journal::{ExistingCourse, Journal};
+use super::live::{self, Live};
+use crate::people::roster::registrar;
+
+/// Creates the course that the folder describes. Existing parts are left unchanged. So is an existing course's state,
+/// such as whether it is published.
+pub async fn run(dir: &Path, session: &Session) -> Result<()> {
+    let mut directory = Directory::open_for(dir, None, session).await?;
+    let course = &directory.folder.course;
+    // Only staff can read a course. Other users are refused below, with a better message.
+    if live::find(&course.about.slug, session).await?.is_some() {
+        match Box::pin(Live::read(&course.about.slug, course, true, session)).await {
+            Err(error) if error.is_permanent_refusal() => {}
+            live => directory.follow(&live?),
+        }
+    }
+    directory.warn(session);
+    let (wanted, people, mut files) = (directory.wanted(None), &directory.folder.people, directory.files()?);
+    let slug = wanted.course.about.slug.clone();
+    let with_tests: BTreeSet<String> =
+        wanted.course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
+    engine::check_tests(&wanted.course, &with_tests, &mut files, session).await?;
+    let table = |name: &String| {
+        if !Path::new(name).components().all(|part| matches!(part, Component::Normal(_))) {
+            return Err(Error::local_file(format!("{name} is outside the course's folder")));
+        }
+        registrar::read_file(&dir.join(name))
+    };
+    let users = people.users.as_ref().map(table).transpose()?;
+    let users = users.map(registrar::people_csv).transpose()?;
+    let enrollments = people.enrollments.as_ref().map(table).transpose()?;
+    let enrollments = enrollments.map(|file| registrar::single_course_csv(&file, &slug)).transpose()?;
+
+    let mut made = Vec::new();
+    if let Some(csv) = users {
+        let imported = session.call(v1::ImportUsersRequest { csv, ..Default::default() }).await?;
+        made.extend((imported.created > 0).then(|| text::count(imported.created, "account", "accounts")));
+    }
+    let outcome = super::with_terminal_listener(session, async |listener| {
+        let (instructor, seed) = (people.instructor.as_str(), slug.as_bytes());
+        let options = CreateOptions { instructor, existing: IfExisting::AddOwn, seed, listener };
+        let before = create::course(&options, &wanted.course, session).await?;
+        let journal = Journal::new(&slug, seed, session);
+        if before != ExistingCourse::Other && !journal.has_published()? {
+            let (course, state) = (slug.clone(), Some(v1::CourseState::Available.into()));
+            session.call(v1::UpdateCourseRequest { course, state, ..Default::default() }).await?;
+            journal.set_published()?;
+        }
+        if let Some(enrollments_csv) = enrollments {
+            let request = v1::ImportRosterRequest { course: slug.clone(), enrollments_csv, ..Default::default() };
+            let enrolled = session.call(request).await?.enrolled;
+            made.extend((enrolled > 0).then(|| text::count(enrolled, "enrolment", "enrolments")));
+        }
+        let outcome = create::contents(&options, before, &wanted, &mut files, session).await?;
+        if before != ExistingCourse::Other {
+            // Mark the load as finished. Otherwise, if the staff later unpublish something, the next run would mistake
+            // it for unfinished work.
+            journal.finish()?;
+        }
+        Ok(outcome)
+    })
+    .await?;
+    made.extend(outcome.made.clone());
+    session.show(json!({"course": slug, "made": made, "differences": outcome.differences_json}), || {
+        let summary = match (made.is_empty(), &outcome.differences) {
+            (true, None) => "nothing to create. It has everything already".to_owned(),
+            (true, Some(_)) => "nothing to create".to_owned(),
+            (false, _) => format!("created {}", made.join(", ")),
+        };
+        let advice = outcome.differences.as_ref().map(|_| format!("\nTo change them: course apply {}", dir.display()));
+        format!("{slug}: {summary}.{}{}", outcome.differences_text(), advice.unwrap_or_default())
+    })
+}

@@ -1,0 +1,71 @@
+//! The subcommands that read or write a whole course.
+//!
+//! ```text
+//! folder, archive ──► wanted ─┐
+//! or other course             ├─► engine.rs ─► steps/ ─► send.rs ─► the cluster   (apply, load, import, copy)
+//! the cluster ──► live.rs ────┘       └──────► lectern_archive::folder            (pull)
+//! ```
+//!
+//! `engine.rs` compares the wanted course, the live course and their base. Each subcommand then chooses the differences
+//! in which the wanted course wins: `apply` takes the folder's edits, and `create.rs` takes only new parts. The result
+//! is made with ordinary calls, so an interrupted run can be repeated.
+
+mod apply;
+pub mod args;
+pub mod bundles;
+pub mod convert;
+mod copies;
+mod copy;
+mod create;
+mod directory;
+mod engine;
+mod export;
+mod files;
+mod first_day;
+mod git;
+mod import;
+mod init;
+mod journal;
+mod line_ends;
+mod listing;
+mod live;
+mod load;
+mod order;
+mod pull;
+mod report;
+mod send;
+mod steps;
+
+use lectern_client::OnProgress;
+use lectern_session::progress::Bar;
+use lectern_session::{Error, Result, Session, output};
+
+pub use apply::{apply, check, plan};
+pub use copy::{CopyOptions, copy, preview as preview_copy, run as copy_command};
+pub use export::run as export;
+pub use import::run as import;
+pub use init::run as init;
+pub use line_ends::write_git_attributes;
+pub use load::run as load;
+pub use pull::run as pull;
+
+/// Receives notes and the progress of uploads.
+#[derive(Clone, Copy)]
+struct Listener<'a> {
+    note: &'a (dyn Fn(&str) + Send + Sync),
+    progress: OnProgress<'a>,
+}
+
+/// Runs `work` with a listener that prints notes and upload progress to the terminal.
+async fn with_terminal_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
+    let bar = Bar::of("Uploading", session);
+    let result = work(Listener { note: &output::note, progress: &|progress| bar.update(progress) }).await;
+    bar.finish();
+    result
+}
+
+/// Converts a problem with a course's content to an error.
+fn invalid(problem: impl Into<lectern_archive::Problem>) -> Error {
+    let problem: lectern_archive::Problem = problem.into();
+    Error::local_file(problem.to_string())
+}

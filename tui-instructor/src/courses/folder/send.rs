@@ -1,0 +1,235 @@
+//! Sends the planned requests that update a whole course, and uploads the files that those requests need.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use futures_util::future::join_all;
+use lectern_archive::{Kind, StoredFile};
+use lectern_client::{Code, LocalFile, upload_declared};
+use lectern_files::scratch::Scratch;
+use lectern_proto::{PUBLIC_TESTS, v1};
+use lectern_session::{Error, Result, Session};
+use tokio::sync::{Mutex, SetOnce};
+
+use super::files::Files;
+use super::live::Live;
+use super::order::{self, Waits};
+use super::steps::{Step, Write};
+use super::{Listener, bundles};
+
+/// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
+///
+/// Independent steps run side by side only in an empty course that students can't see yet.
+pub async fn run(
+    steps: &[Step],
+    live: &Live,
+    files: &mut Files,
+    listener: Listener<'_>,
+    session: &Session,
+) -> Result<()> {
+    let mut module_ids = BTreeMap::new();
+    for (part, id) in &live.ids {
+        if part.kind == Kind::Module {
+            module_ids.insert(part.key.clone(), id.clone());
+        }
+    }
+    let sender = Sender {
+        course: live.course.about.slug.clone(),
+        module_ids: Mutex::new(module_ids),
+        files: Mutex::new(files),
+        ended: std::iter::repeat_with(SetOnce::new).take(steps.len()).collect(),
+        first_failed: AtomicUsize::new(usize::MAX),
+        listener,
+        session,
+    };
+    let is_first = !live.is_published && live.course.materials.is_empty() && live.course.assignments.is_empty();
+    let waits = if is_first { order::side_by_side(steps) } else { order::one_by_one(steps) };
+    let mut running = Vec::new();
+    for (index, (step, waits)) in steps.iter().zip(&waits).enumerate() {
+        running.push(sender.run(index, step, waits));
+    }
+    join_all(running).await.into_iter().collect()
+}
+
+fn with_part(mut error: Error, step: &Step) -> Error {
+    if let Error::Refused { message, .. } | Error::LocalFile { message } = &mut error {
+        *message = format!("{}: {message}", step.part);
+    }
+    error
+}
+
+struct Sender<'a> {
+    course: String,
+    /// Maps each module's key in the course files to the module's id on the server.
+    module_ids: Mutex<BTreeMap<String, String>>,
+    files: Mutex<&'a mut Files>,
+    /// Set for each step once it has succeeded, failed or been skipped.
+    ended: Vec<SetOnce<()>>,
+    /// The index of the first step that has failed. Later steps are skipped.
+    first_failed: AtomicUsize,
+    listener: Listener<'a>,
+    session: &'a Session,
+}
+
+impl Sender<'_> {
+    async fn run(&self, index: usize, step: &Step, waits: &Waits) -> Result<()> {
+        let mut result = Ok(());
+        if self.may_go_on(index, &waits.before_upload).await {
+            result = Box::pin(self.step(index, step, waits)).await.map_err(|error| with_part(error, step));
+        }
+        if result.is_err() {
+            self.first_failed.fetch_min(index, Ordering::SeqCst);
+        }
+        // Each step runs once, so its cell is still empty.
+        let _ = self.ended[index].set(());
+        result
+    }
+
+    /// Waits for the steps in `earlier`. Returns false if any step before `index` has failed.
+    async fn may_go_on(&self, index: usize, earlier: &[usize]) -> bool {
+        for step in earlier {
+            self.ended[*step].wait().await;
+        }
+        index < self.first_failed.load(Ordering::SeqCst)
+    }
+
+    async fn step(&self, index: usize, step: &Step, waits: &Waits) -> Result<()> {
+        let mut write = step.write.clone();
+        let mut upload_id = None;
+        if let Some(files) = step.files.as_ref().filter(|_| step.part.kind != Kind::Checker) {
+            let (_scratch, local) = self.copy(files).await?;
+            upload_id = Some(self.upload(&local, files).await?);
+        }
+        if !self.may_go_on(index, &waits.before_call).await {
+            return Ok(());
+        }
+        // The total that comes with the tests can depend on the earlier steps.
+        if let (Write::SetChecker(request), Some(tests)) = (&mut write, &step.files) {
+            self.upload_tests(request, tests, &step.public).await?;
+        }
+        let module_id = match &step.module {
+            Some(key) => self.module_ids.lock().await.get(key).cloned().unwrap_or_default(),
+            None => String::new(),
+        };
+        match &mut write {
+            Write::CreateAssignment(it) => it.attachments_upload_id = upload_id.unwrap_or_default(),
+            Write::UpdateAssignment(it) => it.attachments_upload_id = upload_id,
+            Write::CreateMaterial(it) => (it.module_id, it.upload_id) = (module_id, upload_id.unwrap_or_default()),
+            Write::UpdateMaterial(it) => (it.module_id, it.upload_id) = (Some(module_id), upload_id),
+            Write::UpdateModule(it) => it.module_id = module_id,
+            _ => {}
+        }
+        self.send(step, write).await?;
+        if let Some(note) = &step.note {
+            (self.listener.note)(note);
+        }
+        Ok(())
+    }
+
+    async fn send(&self, step: &Step, write: Write) -> Result<()> {
+        let (session, note) = (self.session, self.listener.note);
+        match write {
+            Write::CreateModule(request) => {
+                let module = session.call(request).await?.module.unwrap_or_default();
+                self.module_ids.lock().await.insert(step.part.key.clone(), module.module_id);
+            }
+            Write::CreateItems(request) => {
+                if session.call(request).await?.first_number != step.first_number {
+                    let message = "somebody else has just added questions; run the command again";
+                    return Err(Error::refused(Code::Aborted, "STALE_REVISION", message));
+                }
+            }
+            Write::UpdateItem(request) => {
+                let number = request.number;
+                for quiz in session.call(request).await?.old_key_quizzes {
+                    note(&format!(
+                        "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {}/{quiz} \
+                         {number} --new-key --reason TEXT",
+                        self.course
+                    ));
+                }
+            }
+            Write::SetQuotas(request) => match session.call(request).await {
+                Err(error) if error.is_refused_for("WRONG_ROLE") => {
+                    note("the course keeps its storage for files; only an administrator can increase it");
+                }
+                other => drop(other?),
+            },
+            other => other.send(session).await?,
+        }
+        Ok(())
+    }
+
+    async fn copy(&self, files: &[StoredFile]) -> Result<(Scratch, Vec<LocalFile>)> {
+        let (scratch, mut local) = (Scratch::new()?, Vec::new());
+        for file in files {
+            let path = scratch.path().join(local.len().to_string());
+            self.files.lock().await.copy(file, &path, self.session).await?;
+            local.push(LocalFile::named(path, &file.name));
+        }
+        Ok((scratch, local))
+    }
+
+    async fn upload_tests(
+        &self,
+        request: &mut v1::SetCheckerRequest,
+        tests: &[StoredFile],
+        public: &[StoredFile],
+    ) -> Result<()> {
+        let (scratch, mut local, mut zips) = (Scratch::new()?, Vec::new(), Vec::new());
+        let target = format!("{}/{}", self.course, request.assignment);
+        let get = v1::GetCheckerRequest { course: request.course.clone(), assignment: request.assignment.clone() };
+        let before = if request.base_version == 0 { None } else { self.session.call(get).await?.checker };
+        // Unchanged graded tests keep their rules, and the public tests follow them.
+        let (stored, mut keeps_rules) = (before.map(|it| it.files).unwrap_or_default(), false);
+        for (name, files) in [("tests.zip", tests), (PUBLIC_TESTS, public)] {
+            if files.is_empty() {
+                continue;
+            }
+            let path = scratch.path().join(local.len().to_string());
+            let mut bundle = self.files.lock().await.bundle(files, &path, self.session).await?;
+            if name != PUBLIC_TESTS && bundle.upload_path() != path {
+                bundle.keep_rules(&stored, None)?;
+                keeps_rules = bundle.upload_path() == path;
+            }
+            if !keeps_rules && bundle.upload_path() != path {
+                fs::copy(bundle.upload_path(), &path).map_err(|error| Error::io(&path, error))?;
+            }
+            if name != PUBLIC_TESTS {
+                let about_total = bundle.propose_total(request, self.session).await?;
+                let settings = request.settings.get_or_insert_default();
+                settings.has_setup = bundle.has_setup;
+                request.setup_digest.clone_from(&bundle.setup_digest);
+                settings.reads_metadata = bundle.reads_metadata;
+                for warning in about_total.into_iter().chain(bundle.warnings(settings)) {
+                    (self.listener.note)(&format!("{target}: {}", warning.replace("COURSE/ASSIGNMENT", &target)));
+                }
+            }
+            let zip = describe(name, &path)?;
+            bundles::remember(&zip.digest, files, self.session);
+            zips.push(zip);
+            local.push(LocalFile::named(path, name));
+        }
+        request.settings.get_or_insert_default().upload_id = self.upload(&local, &zips).await?;
+        Ok(())
+    }
+
+    async fn upload(&self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
+        if files.is_empty() {
+            return Ok(String::new());
+        }
+        let declarations: Vec<v1::FileDeclaration> = files.iter().map(declaration).collect();
+        upload_declared(self.session.client(), &self.course, local, declarations, self.listener.progress).await
+    }
+}
+
+fn describe(name: &str, path: &Path) -> Result<StoredFile> {
+    Ok(StoredFile::of(name, &fs::read(path).map_err(|error| Error::io(path, error))?))
+}
+
+fn declaration(file: &StoredFile) -> v1::FileDeclaration {
+    let digest = blake3::Hash::from_hex(&file.digest).map(|hash| hash.as_bytes().to_vec()).unwrap_or_default();
+    v1::FileDeclaration { name: file.name.clone(), size: file.size, digest, executable: file.executable }
+}

@@ -1,0 +1,5 @@
+//! Courses and their materials.
+
+pub mod course;
+pub mod folder;
+pub mod materials;

@@ -1,0 +1,26 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
+
+/// Key bindings for the list of outages.
+pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", groups: &[&LIST] };
+
+/// Lengthens the extension for an outage by one hour.
+pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();
+/// Shortens the extension for an outage by one hour.
+pub const LESS_TIME: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
+/// After an outage, dates within a certain period are extended. This action lengthens that period by half a day.
+pub const MORE_DATES: Action =
+    Action::new("further", &[">"], "more dates", "Include dates up to half a day later.").in_bar();
+/// After an outage, dates within a certain period are extended. This action shortens that period by half a day.
+pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
+/// Extends the listed dates to make up for an outage.
+pub const EXTEND: Action = Action::new("extend", &["ctrl-s"], "extend …", "Extend the dates that are shown.").in_bar();
+const EXTENDING: Group = Group {
+    name: "extending",
+    title: "More time after an outage",
+    actions: &[EXTEND, MORE_TIME, LESS_TIME, MORE_DATES, FEWER_DATES],
+};
+/// Key bindings for extending dates after an outage.
+pub const EXTENDING_SCOPE: Scope =
+    Scope { name: "extending", title: "More time after an outage", groups: &[&EXTENDING, &ROWS] };

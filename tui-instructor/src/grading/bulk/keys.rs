@@ -1,0 +1,6 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{LIST, Scope};
+
+/// Key bindings for the list of imports and curves.
+pub const CHANGES_SCOPE: Scope = Scope { name: "changes", title: "Imports and curves", groups: &[&LIST] };

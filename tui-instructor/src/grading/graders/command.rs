@@ -1,0 +1,86 @@
+//! Runs the `grader` subcommands.
+
+use lectern_cli::json;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session};
+use lectern_text::{self as text, format};
+use serde_json::{Value, json};
+
+use crate::grading::graders::args::GraderCommand;
+
+pub async fn run(command: GraderCommand, session: &Session) -> Result<()> {
+    match command {
+        GraderCommand::List { assignment } => list(&assignment, session).await,
+        GraderCommand::Assign { assignment, graders, sections, students, anew, reason } => {
+            let section = |(section, grader)| v1::SectionGrader { section, grader };
+            let request = v1::AssignGradersRequest {
+                course: assignment.course.clone(),
+                assignment: assignment.assignment.clone(),
+                graders,
+                sections: sections.into_iter().map(section).collect(),
+                users: students,
+                anew,
+                reason: reason.reason,
+            };
+            let done = session.call(request).await?;
+            let progress = done.progress.unwrap_or_default();
+            let mut value = to_json(&progress, &[]);
+            value["changed"] = done.changed.into();
+            session.show(value, || format!("{}.\n{}", reassigned_message(done.changed), describe(&progress, &[])))
+        }
+    }
+}
+
+/// Returns a message such as `3 students have a new grader`.
+pub fn reassigned_message(changed: u32) -> String {
+    format!("{} a new grader", text::count(changed, "student has", "students have"))
+}
+
+async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
+    let (course, slug) = (assignment.course.clone(), assignment.assignment.clone());
+    let request = v1::GetGradingProgressRequest { course: course.clone(), assignment: slug.clone() };
+    let progress = session.call(request).await?;
+    let holds = session.call(v1::ListGradingHoldsRequest { course, assignment: slug }).await?.holds;
+    session.show(to_json(&progress, &holds), || describe(&progress, &holds))
+}
+
+/// Returns the grader's hold, if any. A hold marks the work that a grader currently has open.
+fn current_hold<'h>(holds: &'h [v1::GradingHold], grader: &v1::GraderProgress) -> Option<&'h v1::GradingHold> {
+    let id = |person: Option<&v1::PersonRef>| person.map(|person| person.user_id.clone());
+    holds.iter().find(|hold| id(hold.grader.as_ref()) == id(grader.grader.as_ref()))
+}
+
+fn to_json(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold]) -> Value {
+    let grader = |it: &v1::GraderProgress| {
+        let open_hold = current_hold(holds, it);
+        json!({
+            "grader": json::person(it.grader.as_ref()), "students": it.students, "graded": it.graded,
+            "waiting": it.waiting, "given": it.given, "mean": it.mean.map(format::points),
+            "reads": json::person(open_hold.and_then(|hold| hold.student.as_ref())),
+            "until": json::time(open_hold.map(|hold| hold.expires_at_ms)),
+        })
+    };
+    json!({ "graders": progress.graders.iter().map(grader).collect::<Value>(), "unassigned": progress.unassigned })
+}
+
+fn describe(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold]) -> String {
+    let rows = progress.graders.iter().map(|it| {
+        let reading = current_hold(holds, it).and_then(|hold| hold.student.clone()).unwrap_or_default().username;
+        vec![
+            it.grader.clone().unwrap_or_default().username,
+            it.students.to_string(),
+            it.graded.to_string(),
+            it.waiting.to_string(),
+            it.given.to_string(),
+            it.mean.map_or_else(|| "–".into(), text::points),
+            reading,
+        ]
+    });
+    let columns = ["grader", "students", "graded", "to grade", "grades given", "mean", "grading now"];
+    let table = text::table(&columns, rows, "No graders are assigned, and there are no grades yet.");
+    match progress.unassigned {
+        0 => table,
+        unassigned => format!("{table}\n{} no grader.", text::count(unassigned, "student has", "students have")),
+    }
+}

@@ -1,0 +1,139 @@
+//! Lists an assignment's graders and their progress, and assigns students to graders.
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::keys::GRADERS_SCOPE;
+use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Cx;
+use crate::grading::graders::command::reassigned_message;
+use crate::legacy::form::FormScreen;
+use crate::legacy::listing::{Listing, Rows};
+use crate::ui::fields::{reason, split_names};
+use crate::ui::keys::EDIT;
+use crate::ui::labels;
+
+/// Lists the graders of an assignment.
+pub struct Graders {
+    /// The assignment being graded.
+    pub hw: AssignmentRef,
+}
+
+impl Listing for Graders {
+    type Row = v1::GraderProgress;
+    type Value = v1::GetGradingProgressResponse;
+
+    const EVENTS: &'static [v1::EventKind] =
+        &[v1::EventKind::Grade, v1::EventKind::GradingHold, v1::EventKind::Submission];
+    const ROW_ACTIONS: &'static [Action] = &[];
+
+    fn scope(&self) -> &'static Scope {
+        &GRADERS_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let empty = "No graders are assigned. Press e to assign them.";
+        let table = Table::new(columns(), |it: &v1::GraderProgress| labels::username(it.grader.as_ref()), empty);
+        List::with_rows(table, "the graders", |progress: &v1::GetGradingProgressResponse| progress.graders.clone())
+    }
+
+    fn title(&self) -> String {
+        "graders".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        format!("Graders of {}", self.hw.assignment)
+    }
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    fn read(&self) -> Effect {
+        Effect::Read(Read::Graders(self.hw.clone()))
+    }
+
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
+        if let Message::Graders(progress) = message { Some(progress) } else { None }
+    }
+
+    /// Opens one form for all graders, regardless of the selected row.
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        if *action == EDIT {
+            let graders = rows.value().map(|progress| progress.graders.as_slice()).unwrap_or_default();
+            cx.push(assign_form(&self.hw, graders));
+        }
+        *action == EDIT
+    }
+
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(content_area) = rows.view_status(area, canvas) else { return };
+        let unassigned = rows.value().map(|progress| progress.unassigned).filter(|unassigned| *unassigned > 0);
+        let dim = canvas.ctx.theme.dim;
+        let unassigned = unassigned
+            .map(|unassigned| Line::styled(format!("{} without a grader", text::count(unassigned, "student")), dim));
+        let below = canvas.header(content_area, unassigned);
+        rows.table().view(below, canvas, true);
+    }
+}
+
+/// Builds the form that distributes students among graders.
+fn assign_form(hw: &AssignmentRef, current: &[v1::GraderProgress]) -> FormScreen {
+    let graders: Vec<String> = current.iter().map(|it| labels::username(it.grader.as_ref())).collect();
+    let form = Form::new([
+        Field::list("graders", "Graders").value(&graders.join(", ")).hint("usernames of staff, such as tom, ines"),
+        Field::toggle("anew", "Reassign all").hint("if off, only students without a grader"),
+        reason(),
+    ]);
+    let hw = hw.clone();
+    FormScreen::new("Assign students", "this", form, move |form| {
+        let request = v1::AssignGradersRequest {
+            course: hw.course.clone(),
+            assignment: hw.assignment.clone(),
+            graders: split_names(&form.text("graders")),
+            anew: form.toggle("anew"),
+            reason: form.text("reason"),
+            ..Default::default()
+        };
+        Ok(Change::AssignGraders(request).into())
+    })
+    .note("Each student goes to the grader with the fewest students. All staff can still grade everyone.")
+    .on_success(|made, cx| {
+        if let Made::AssignGraders(done) = made {
+            cx.toast(Tone::Good, format!("{}.", reassigned_message(done.changed)));
+        }
+    })
+}
+
+fn columns() -> Vec<Column<v1::GraderProgress>> {
+    let number = |name, get_count: fn(&v1::GraderProgress) -> u32| {
+        Column::new(name, Width::Fixed(8), move |it: &v1::GraderProgress, _| Line::raw(get_count(it).to_string()))
+            .right()
+            .sorted_by(move |a, b| get_count(a).cmp(&get_count(b)))
+    };
+    vec![
+        Column::new("grader", Width::Fill(1), |it: &v1::GraderProgress, _| Line::raw(labels::name(it.grader.as_ref())))
+            .min_width(16),
+        number("students", |it| it.students),
+        number("graded", |it| it.graded).drop_order(2),
+        number("to grade", |it| it.waiting),
+        number("given", |it| it.given).drop_order(3),
+        Column::new("mean", Width::Fixed(7), |it: &v1::GraderProgress, ctx| match it.mean {
+            Some(mean) => Line::raw(labels::rounded(mean)),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
+        })
+        .right()
+        .drop_order(1)
+        .sorted_by(|a, b| a.mean.cmp(&b.mean)),
+    ]
+}

@@ -1,0 +1,4 @@
+//! Setting, posting and explaining single grades.
+
+pub mod args;
+pub mod command;

@@ -1,0 +1,12 @@
+//! The grading screen, and the state that keeps typed grades until the cluster has them.
+
+pub mod grade_drafts;
+pub mod grading_session;
+pub mod keys;
+pub mod line_comments;
+pub mod queue;
+pub mod retry;
+pub mod save;
+pub mod screen;
+pub mod sheet;
+pub mod work;

@@ -1,0 +1,618 @@
+//! The grading queue, which lists each student's submission and grade for one assignment.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use lectern_cli::courses::section::InSection;
+use lectern_cli::coursework::submission::attempts_label;
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::keys::{
+    EDIT_ASSIGNMENT, FETCH_WORK, GRADERS, HIDE, MY_STUDENTS_ONLY, POST, POST_ONE, QUEUE_SCOPE, RUBRIC, SIMILAR,
+    SUBMIT_FOR_STUDENT, TESTS, UNGRADED,
+};
+use super::screen::{GradingScreen, Preview};
+use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::batch;
+use crate::assignments::builder::BuilderScreen;
+use crate::assignments::{assignment, builder};
+use crate::autograding::screen::CheckerScreen;
+use crate::courses::course::form::zone_of;
+use crate::deadlines::extensions::screen::ExtensionLoader;
+use crate::grading::graders::screen::Graders;
+use crate::grading::rubrics::screen::RubricScreen;
+use crate::grading::submissions;
+use crate::legacy::listing::screen_of;
+use crate::legacy::section_filter::SectionFilter;
+use crate::people::student::screen::StudentScreen;
+use crate::ui::keys::{BUILD, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::{labels, names};
+
+/// The message shown when the course has no students.
+const NO_STUDENTS: &str = "This course has no students yet.";
+
+/// The width of the grading progress bar, in cells.
+const PROGRESS_BAR_WIDTH: usize = 10;
+
+/// The students' own extensions by username. The table's columns share them with the screen.
+type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
+
+/// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
+pub struct QueueScreen {
+    hw: AssignmentRef,
+    course_id: Option<String>,
+    assignment: LiveQuery<v1::Assignment>,
+    list: List<v1::SubmissionSummary>,
+    ungraded_only: bool,
+    mine_only: bool,
+    section: SectionFilter,
+    posting: ConfirmedChange<Change>,
+    /// Whether the pending change hides grades rather than posting them.
+    is_hiding: bool,
+    extension_loader: ExtensionLoader,
+    extensions: Extensions,
+    preview: Preview,
+}
+
+impl QueueScreen {
+    /// Creates the queue for an assignment. `assignment` doesn't need all its fields filled in, since it is reloaded
+    /// when the screen opens.
+    pub fn new(assignment: v1::Assignment) -> Self {
+        let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
+        let course_id = Some(assignment.course_id.clone()).filter(|id| !id.is_empty());
+        let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
+        let extensions = Extensions::default();
+        let table = Table::new(
+            columns(assignment::screen::is_on_paper(&assignment), Rc::clone(&extensions)),
+            username,
+            NO_STUDENTS,
+        )
+        .extra_filter_text(username);
+        Self {
+            hw,
+            course_id,
+            assignment: LiveQuery::with_value(Some(assignment)),
+            list: List::new(table, "the submissions"),
+            ungraded_only: false,
+            mine_only: false,
+            section: SectionFilter::default(),
+            posting: ConfirmedChange::default(),
+            is_hiding: false,
+            extension_loader: ExtensionLoader::default(),
+            extensions,
+            preview: Preview::default(),
+        }
+    }
+
+    /// Starts with the list filtered to submissions that need a grade.
+    #[must_use]
+    pub fn ungraded_only(self) -> Self {
+        Self { ungraded_only: true, ..self }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.load_rows(cx);
+        self.load_assignment(cx);
+    }
+
+    /// Loads the extensions, unless they would reveal who wrote anonymous work.
+    fn load_extensions(&self, cx: &mut Cx<'_>) {
+        if !self.names_hidden() {
+            cx.request(Effect::Read(Read::Overrides(self.hw.clone())));
+        }
+    }
+
+    fn load_rows(&mut self, cx: &mut Cx<'_>) {
+        self.list.ask(cx, Effect::Read(Read::Submissions(self.hw.clone())));
+    }
+
+    fn load_assignment(&mut self, cx: &mut Cx<'_>) {
+        self.assignment.load(cx, Effect::Read(Read::Assignment(self.hw.clone())));
+    }
+
+    /// Returns the selected student's work, or `None` if they haven't submitted anything.
+    fn selected_work(&self) -> Option<WorkRef> {
+        let row = self.list.selected().filter(|row| row.attempts > 0)?;
+        Some(WorkRef { hw: self.hw.clone(), user: labels::username(row.submitter.as_ref()) })
+    }
+
+    fn settings(&self) -> v1::AssignmentSettings {
+        self.assignment.value().and_then(|it| it.settings.clone()).unwrap_or_default()
+    }
+
+    fn names_hidden(&self) -> bool {
+        self.assignment.value().is_some_and(|it| it.names_hidden)
+    }
+
+    /// Returns all submissions, including those hidden by a filter.
+    fn rows(&self) -> &[v1::SubmissionSummary] {
+        self.list.value().map(Vec::as_slice).unwrap_or_default()
+    }
+
+    /// Filters the list according to `ungraded_only` and `mine_only`.
+    fn apply_filters(&mut self, model: &Model) {
+        let (ungraded, mine) = (self.ungraded_only, self.mine_only);
+        let me = model.me.as_ref().map(|me| me.username.clone()).unwrap_or_default();
+        let is_mine = move |row: &v1::SubmissionSummary| labels::username(row.graded_by.as_ref()) == me;
+        let empty_message = match (ungraded, mine) {
+            (false, false) => NO_STUDENTS,
+            (true, true) => "None of your students' work needs a grade. Press w or m to show more.",
+            (true, false) => "No work needs a grade. Press w to show all students.",
+            (false, true) => "No students are assigned to you. Press m to show all.",
+        };
+        self.list
+            .keep_only(move |row| (!ungraded || labels::needs_grading(row)) && (!mine || is_mine(row)), empty_message);
+    }
+
+    fn marked_students(&self) -> Vec<v1::PersonRef> {
+        self.list.table().marked().iter().filter_map(|row| row.submitter.clone()).collect()
+    }
+
+    fn grade(&self, cx: &mut Cx<'_>) {
+        let marked = self.marked_students();
+        if !marked.is_empty() {
+            return cx.push(GradingScreen::new(self.hw.clone(), self.settings().points_possible, marked, 0));
+        }
+        let shown: Vec<v1::PersonRef> = self.list.table().shown().filter_map(|row| row.submitter.clone()).collect();
+        if !shown.is_empty() {
+            let at = self.list.table().position();
+            cx.push(GradingScreen::new(self.hw.clone(), self.settings().points_possible, shown, at));
+        }
+    }
+
+    fn confirm_post_all(&mut self, hide: bool, cx: &mut Cx<'_>) {
+        let rows = self.rows();
+        let grades = rows.iter().filter_map(|row| row.grade.as_ref());
+        let (posted, hidden): (Vec<&v1::Grade>, Vec<&v1::Grade>) = grades.partition(|grade| grade.posted);
+        let title = text::clean(&self.settings().title);
+        let scope = if self.section.is_active() { " in all sections" } else { "" };
+        let confirm = if hide {
+            Confirm {
+                question: format!("Hide the grades of {} ({title}){scope}?", self.hw.assignment),
+                consequence: format!("{} will no longer see their score and feedback.", count_students(posted.len())),
+                yes: "hide".into(),
+            }
+        } else {
+            let ungraded = rows.iter().filter(|row| labels::needs_grading(row)).count();
+            let rest =
+                if ungraded > 0 { format!(" Not graded yet: {}.", count_students(ungraded)) } else { String::new() };
+            // Warn that posting ends anonymous grading permanently, since graders then see the students' names.
+            let names = if self.names_hidden() { " Graders will then see the names." } else { "" };
+            Confirm {
+                question: format!("Post the grades of {} ({title}){scope}?", self.hw.assignment),
+                consequence: format!(
+                    "{} will see their score and feedback.{rest}{names}",
+                    count_students(hidden.len())
+                ),
+                yes: "post".into(),
+            }
+        };
+        self.confirm_post(confirm, Vec::new(), hide, cx);
+    }
+
+    /// Posts or hides the selected students' grades. Asks for confirmation first, because posting can't be undone once
+    /// the student has seen the grade. The key for posting is also easy to press by mistake, since the same key means
+    /// "previous student" on the grading screen.
+    fn confirm_post_one(&mut self, cx: &mut Cx<'_>) {
+        let mut rows = self.list.table().targets();
+        rows.retain(|row| row.grade.is_some());
+        let hide = rows.iter().all(|row| row.grade.as_ref().is_some_and(|grade| grade.posted));
+        let students: Vec<v1::PersonRef> = rows.iter().filter_map(|row| row.submitter.clone()).collect();
+        let grades = match students.len() {
+            // An empty list would post everybody's grades.
+            0 => return,
+            1 => "grade",
+            _ => "grades",
+        };
+        let subject = format!("the {grades} of {} in {}?", batch::describe_students(&students), self.hw.assignment);
+        let confirm = if hide {
+            Confirm {
+                question: format!("Hide {subject}"),
+                consequence: "They will no longer see their score and feedback.".into(),
+                yes: "hide".into(),
+            }
+        } else {
+            Confirm {
+                question: format!("Post {subject}"),
+                consequence: "They will see their score and feedback.".into(),
+                yes: "post".into(),
+            }
+        };
+        self.confirm_post(confirm, students.into_iter().map(|student| student.username).collect(), hide, cx);
+    }
+
+    /// Asks for confirmation, then posts or hides the grades of `users`. An empty list means all students.
+    fn confirm_post(&mut self, confirm: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) {
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        self.is_hiding = hide;
+        self.posting.ask(confirm, Change::PostGrades(v1::PostGradesRequest { course, assignment, users, hide }), cx);
+    }
+
+    /// Opens the extension form for the selected students.
+    fn open_extension_form(&mut self, cx: &mut Cx<'_>) {
+        let mut students: Vec<_> = self.list.table().targets().iter().filter_map(|row| row.submitter.clone()).collect();
+        if students.len() > 1 {
+            cx.push(batch::more_time(&self.hw.course, vec![self.hw.assignment.clone()], students));
+        } else if let Some(student) = students.pop() {
+            self.extension_loader.load(self.hw.clone(), student, cx);
+        }
+    }
+
+    fn finish_posting(&mut self, request: RequestId, result: Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
+        let Some(made) = self.posting.finish(request, result.map(|made| *made), cx) else { return };
+        if let Made::PostGrades(answer) = made {
+            let done = if self.is_hiding { "hidden" } else { "posted" };
+            cx.toast(Tone::Good, format!("{} {done}.", text::count(answer.changed, "grade")));
+        }
+        self.load(cx);
+    }
+
+    /// Returns the header, which shows the assignment's points, due date and grading progress.
+    fn header_lines(&self, model: &Model, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let settings = self.settings();
+        let mut facts = vec![lectern_text::with_points(settings.points_possible)];
+        match settings.due_at_ms {
+            Some(due) => {
+                facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]);
+                // Forms take dates in the course's zone, so show the time that was typed, too.
+                let in_course = RenderContext { zone: zone_of(&self.hw.course, model), ..ctx.clone() };
+                let has_zone = !model.time_zone(&self.hw.course).is_empty() && !in_course.zone.is_unknown();
+                if has_zone && in_course.time(due) != ctx.time(due) {
+                    facts.push(format!("in the course: {}", in_course.time_and_zone(due)));
+                }
+            }
+            None => facts.push("no due date".into()),
+        }
+        facts.push(if settings.published { "published" } else { "not published" }.into());
+        if self.names_hidden() {
+            facts.push("anonymous until posted".into());
+        }
+        let mut lines = ctx.facts(facts.into_iter().map(|fact| Span::styled(fact, theme.dim)), width);
+        if self.list.value().is_some() {
+            lines.extend(ctx.facts(self.progress_spans(ctx), width));
+        }
+        lines
+    }
+
+    fn is_on_paper(&self) -> bool {
+        self.assignment.value().is_some_and(assignment::screen::is_on_paper)
+    }
+
+    fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
+        let theme = ctx.theme;
+        let is_shown = self.section.restriction(InSection::is_in);
+        let rows: Vec<_> = self.rows().iter().filter(|&row| is_shown.as_ref().is_none_or(|it| it(row))).collect();
+        let submitted = rows.iter().filter(|row| row.attempts > 0).count();
+        // During anonymous grading, the list omits students who haven't submitted.
+        let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();
+        let hidden = if self.names_hidden() { usize::try_from(counts.students).unwrap_or(0) } else { 0 };
+        let students = rows.len().max(hidden);
+        // A student who resubmitted has an old grade but needs a new one. That student doesn't count as graded.
+        let graded = rows.iter().filter(|row| row.grade.is_some() && !labels::needs_grading(row)).count();
+        let posted = rows.iter().filter(|row| row.grade.as_ref().is_some_and(|grade| grade.posted)).count();
+        let waiting = rows.iter().filter(|row| labels::needs_grading(row)).count();
+        let all = graded + waiting;
+        // Fill at least one cell once any submission is graded. Leave at least one cell empty until all are graded.
+        let filled = if waiting == 0 {
+            PROGRESS_BAR_WIDTH
+        } else {
+            (graded * PROGRESS_BAR_WIDTH / all).max(usize::from(graded > 0))
+        };
+        let bar = ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(PROGRESS_BAR_WIDTH - filled) + " ";
+        let progress = if all == 0 { "nothing graded".to_owned() } else { format!("{graded} of {all} graded") };
+        let bar = if ctx.plain || all == 0 { String::new() } else { bar };
+        let submitted =
+            if self.is_on_paper() { count_students(students) } else { format!("{submitted} of {students} submitted") };
+        vec![
+            Span::styled(format!("{bar}{progress}"), if waiting > 0 { theme.text } else { theme.good }),
+            Span::styled(format!("{waiting} to grade"), if waiting > 0 { theme.accent } else { theme.good }),
+            Span::raw(submitted),
+            Span::raw(format!("{posted} posted")),
+        ]
+    }
+}
+
+fn count_students(count: usize) -> String {
+    match count {
+        0 => "No students".into(),
+        _ => text::count(count as u64, "student"),
+    }
+}
+
+impl Screen<Instructor> for QueueScreen {
+    fn scope(&self) -> &'static Scope {
+        &QUEUE_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.hw.assignment.clone()
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        let saves_in_flight = model.grading.saves_in_flight(&self.hw);
+        let has_grade =
+            |posted: bool| self.rows().iter().any(|row| row.grade.as_ref().is_some_and(|grade| grade.posted == posted));
+        match *action {
+            // If this screen was opened from a notification or a search, only the assignment's name is known at first.
+            // Grading needs the assignment's points, and the edit form needs its settings.
+            OPEN | EDIT_ASSIGNMENT if self.assignment.value().is_none_or(|it| it.settings.is_none()) => {
+                Some("The assignment is not loaded yet.".into())
+            }
+            OPEN if self.list.selected().is_none() => Some("No submission is selected.".into()),
+            OVERRIDE if self.names_hidden() => {
+                Some("This is graded anonymously. Press o in the gradebook instead.".into())
+            }
+            STUDENT_PAGE | SECTION_FILTER if self.names_hidden() => Some("This is graded anonymously.".into()),
+            FETCH_WORK if self.list.value().is_some() && self.rows().iter().all(|row| row.attempts == 0) => {
+                Some("No submissions yet.".into())
+            }
+            OVERRIDE | STUDENT_PAGE | SELECT_ROW if self.list.selected().is_none() => {
+                Some("No student is selected.".into())
+            }
+            SUBMIT_FOR_STUDENT if self.names_hidden() => {
+                Some("This is graded anonymously. Use the subcommand `submission create`.".into())
+            }
+            SUBMIT_FOR_STUDENT if !submissions::form::is_possible(&self.settings()) => {
+                Some("This assignment takes no text or files.".into())
+            }
+            SUBMIT_FOR_STUDENT if self.list.selected().is_none() => Some("No student is selected.".into()),
+            POST_ONE if self.names_hidden() => {
+                Some("This is graded anonymously. Press P to post all grades together.".into())
+            }
+            POST_ONE if self.list.table().targets().iter().all(|row| row.grade.is_none()) => {
+                Some("This student has no grade.".into())
+            }
+            POST | HIDE | POST_ONE if self.posting.is_under_way() => {
+                Some("The last change is still being saved.".into())
+            }
+            POST if saves_in_flight > 0 => Some(format!(
+                "{} still being saved. Try again in a moment.",
+                text::count(saves_in_flight as u64, "grade")
+            )),
+            POST if !has_grade(false) && !has_grade(true) => Some("Nothing is graded yet.".into()),
+            POST if !has_grade(false) => Some("All grades are posted already.".into()),
+            HIDE if !has_grade(true) => Some("No grade is posted.".into()),
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.apply_filters(cx.model);
+        self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
+        self.load(cx);
+        self.load_extensions(cx);
+        // The assignment form needs the course's assignment groups. These groups aren't cached yet if the user came
+        // here from the list of work to grade.
+        if !cx.model.cache.policies.contains_key(&self.hw.course) {
+            cx.request(Effect::Read(Read::Policy(self.hw.course.clone())));
+        }
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
+        self.load(cx);
+        self.load_extensions(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            OPEN => self.grade(cx),
+            UNGRADED => {
+                self.ungraded_only = !self.ungraded_only;
+                self.apply_filters(cx.model);
+            }
+            POST => self.confirm_post_all(false, cx),
+            HIDE => self.confirm_post_all(true, cx),
+            POST_ONE => self.confirm_post_one(cx),
+            OVERRIDE => self.open_extension_form(cx),
+            EDIT_ASSIGNMENT => {
+                if let Some(assignment) = self.assignment.value() {
+                    cx.push(assignment::form::edit(assignment, cx.model));
+                }
+            }
+            SELECT_ROW => {
+                self.list.table_mut().toggle_mark();
+                self.preview.select(self.selected_work(), cx);
+            }
+            STUDENT_PAGE => {
+                if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
+                    cx.push(StudentScreen::new(&self.hw.course, student));
+                }
+            }
+            BUILD => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::Task)),
+            FETCH_WORK => cx.push(batch::fetch_work(&self.hw)),
+            SIMILAR => cx.push(crate::grading::similar::screen::form(&self.hw)),
+            TESTS => cx.push(CheckerScreen::new(self.hw.clone())),
+            GRADERS => cx.push(screen_of(Graders { hw: self.hw.clone() })),
+            MY_STUDENTS_ONLY => {
+                self.mine_only = !self.mine_only;
+                self.apply_filters(cx.model);
+            }
+            RUBRIC => cx.push(RubricScreen::new(self.hw.clone())),
+            SUBMIT_FOR_STUDENT => {
+                if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
+                    cx.push(submissions::form::form(&self.hw, &self.settings(), student, cx.model));
+                }
+            }
+            SECTION_FILTER => {
+                self.section.select_next(&self.hw.course, cx);
+                self.list.restrict(self.section.restriction(InSection::is_in));
+            }
+            REFRESH => {
+                self.load(cx);
+                self.load_extensions(cx);
+            }
+            _ => {
+                let was_used = self.list.act(action);
+                self.preview.select(self.selected_work(), cx);
+                return was_used;
+            }
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.list)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.list)
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        if outcome == Outcome::Chosen {
+            self.try_act(&OPEN, cx);
+        }
+        self.preview.select(self.selected_work(), cx);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if self.section.receive(request, &message, cx) {
+            return self.list.restrict(self.section.restriction(InSection::is_in));
+        }
+        match message {
+            Message::Paused => self.preview.on_debounce_elapsed(request, self.selected_work(), cx),
+            Message::Submissions(hw, mut result) => {
+                if let Ok(rows) = &mut result {
+                    cx.model.set_submissions(&hw, rows);
+                }
+                self.list.finish(request, result);
+                self.preview.select(self.selected_work(), cx);
+                // Reload only the rows. If each response reloaded both the rows and the assignment, the two requests
+                // would trigger each other forever.
+                if self.list.is_stale() {
+                    self.load_rows(cx);
+                }
+            }
+            Message::Assignment(result) => {
+                self.assignment.finish(request, result);
+                if self.assignment.is_stale() {
+                    self.load_assignment(cx);
+                }
+            }
+            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
+            Message::Changed(result) => self.finish_posting(request, result, cx),
+            Message::Overrides(result) => {
+                if let Ok(all) = &result {
+                    let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
+                    self.extensions.replace(all.iter().filter_map(own).collect());
+                }
+                self.extension_loader.finish(request, result, cx);
+            }
+            _ => {}
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.posting.confirmed(request, cx);
+    }
+
+    fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
+        Cache::shared_data_changes(change)
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        use v1::EventKind::{Assignment, Enrollment, Grade, Submission};
+        let id = self.course_id.as_deref();
+        if concerns(change, id, &[Assignment, Enrollment, Grade, Submission]) {
+            self.load(cx);
+        }
+    }
+
+    fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
+        if self.preview.is_unrequested(self.selected_work().as_ref(), model) {
+            return Some(now_ms);
+        }
+        self.settings().due_at_ms.map(|due| text::relative_time_changes_at(due, now_ms))
+    }
+
+    fn woke(&mut self, cx: &mut Cx<'_>) {
+        if self.preview.is_unrequested(self.selected_work().as_ref(), cx.model) {
+            self.preview.select(self.selected_work(), cx);
+        }
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let (left, preview_area) = self.preview.split_area(area, canvas.ctx);
+        let area = match (preview_area, self.list.selected()) {
+            (Some(preview_area), Some(row)) if !self.is_on_paper() => {
+                let name = labels::name(row.submitter.as_ref());
+                self.preview.view(model, self.selected_work().as_ref(), &name, preview_area, canvas);
+                left
+            }
+            _ => area,
+        };
+        let title = text::clean(&self.settings().title);
+        let title = match (self.ungraded_only, self.mine_only) {
+            (true, true) => format!("{title} (yours to grade)"),
+            (true, false) => format!("{title} (to grade)"),
+            (false, true) => format!("{title} (yours)"),
+            (false, false) => title,
+        };
+        let title = self.section.heading(&title);
+        let inner = canvas.pane(area, &labels::with_selected(&title, self.list.table().marked().len()), true);
+        let below = canvas.header(inner, self.header_lines(model, inner.width, canvas.ctx));
+        self.list.view(below, canvas);
+    }
+}
+
+fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::SubmissionSummary>> {
+    type Row = v1::SubmissionSummary;
+    let mut columns = vec![
+        Column::new("student", Width::Fill(2), |row: &Row, ctx| {
+            Line::raw(names::in_column(row.submitter.as_ref(), ctx.glyphs.ellipsis))
+        })
+        .min_width(20)
+        .sorted_by(|a, b| labels::name(a.submitter.as_ref()).cmp(&labels::name(b.submitter.as_ref()))),
+        Column::new("submitted", Width::Fixed(11), |row: &Row, ctx| labels::submitted(row, ctx))
+            .drop_order(1)
+            .sorted_by(|a, b| (a.missing, a.late, a.state).cmp(&(b.missing, b.late, b.state))),
+        Column::new("when", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.submitted_at_ms)))
+            .drop_order(2)
+            .sorted_by(|a, b| a.submitted_at_ms.cmp(&b.submitted_at_ms)),
+        Column::new("attempts", Width::Fixed(8), |row: &Row, _| Line::raw(attempts_label(row))).right().drop_order(3),
+        Column::new("score", Width::Fixed(7), |row: &Row, ctx| labels::grade(row.grade.as_ref(), ctx))
+            .right()
+            .sorted_by(|a, b| {
+                let score = |row: &Row| row.grade.as_ref().map(|grade| grade.score);
+                score(a).cmp(&score(b))
+            }),
+        Column::new("", Width::Fixed(8), move |row: &Row, ctx| {
+            let own = extensions.borrow().get(&labels::username(row.submitter.as_ref())).copied().unwrap_or_default();
+            if own.excused {
+                Line::styled("excused", ctx.theme.info)
+            } else if labels::needs_grading(row) {
+                // Grading has begun if some rubric criteria already have a score.
+                let is_begun = !row.marked.is_empty();
+                Line::styled(if is_begun { "started" } else { "to grade" }, ctx.theme.accent)
+            } else if own.due.is_some() && row.grade.is_none() {
+                Line::styled("extended", ctx.theme.info)
+            } else {
+                labels::posted(row.grade.as_ref(), ctx)
+            }
+        }),
+    ];
+    if is_on_paper {
+        // Work on paper has no submissions, so drop the three columns that describe them.
+        columns.drain(1..4);
+    }
+    columns
+}

@@ -1,0 +1,74 @@
+//! Lets the grader view a student's other attempts. The grade always applies to the attempt that counts.
+
+use std::collections::BTreeMap;
+
+use lectern_tui_kit::remote::Remote;
+
+use super::GradingScreen;
+use super::changes::ChangesScreen;
+use crate::app::effects::{Effect, FileText, Read, Work};
+use crate::app::model::Model;
+use crate::app::program::Cx;
+
+/// An attempt other than the one that counts, with the file contents loaded so far.
+pub struct OtherAttempt {
+    pub(super) work: Remote<Work>,
+    pub(super) texts: BTreeMap<String, FileText>,
+    attempt: u32,
+}
+
+impl GradingScreen {
+    /// Returns the attempt being viewed, which may not be the attempt that counts.
+    pub(super) fn viewed_attempt<'a>(&'a self, model: &'a Model) -> Option<&'a Remote<Work>> {
+        self.other_attempt.as_ref().map(|other| &other.work).or_else(|| model.grading.work(&self.work_ref()))
+    }
+
+    /// Returns the contents of a file in the attempt being viewed, if loaded.
+    pub(super) fn file_text<'a>(&'a self, file_id: &str, model: &'a Model) -> Option<&'a FileText> {
+        match &self.other_attempt {
+            Some(other) => other.texts.get(file_id),
+            None => model.grading.file_text(file_id),
+        }
+    }
+
+    /// Returns the reason why the user can't switch to another attempt, if any.
+    pub(super) fn attempts_disabled_reason(&self, model: &Model) -> Option<String> {
+        match self.work(model) {
+            None => Some("The submission is not loaded yet.".into()),
+            Some(work) if work.attempts < 2 => Some("There are no other attempts.".into()),
+            Some(_) => None,
+        }
+    }
+
+    /// Returns the reason why the attempt being viewed can't be compared with an earlier one, if any.
+    pub(super) fn changes_disabled_reason(&self, model: &Model) -> Option<String> {
+        let is_first = self.viewed_attempt_number(model) < 2;
+        self.attempts_disabled_reason(model)
+            .or_else(|| is_first.then(|| "This is the first attempt. Press < for another one.".into()))
+    }
+
+    /// Opens the changes that led to the attempt being viewed.
+    pub(super) fn show_changes(&self, cx: &mut Cx<'_>) {
+        let attempt = self.viewed_attempt_number(cx.model);
+        cx.push(ChangesScreen::new(self.work_ref(), self.student_name(), attempt));
+    }
+
+    fn viewed_attempt_number(&self, model: &Model) -> u32 {
+        let counted = || self.work(model).map_or(0, |work| work.submission.attempt);
+        self.other_attempt.as_ref().map_or_else(counted, |other| other.attempt)
+    }
+
+    /// Switches to the previous attempt, wrapping around from the first to the latest.
+    pub(super) fn cycle_attempt(&mut self, cx: &mut Cx<'_>) {
+        let Some(work) = self.work(cx.model) else { return };
+        let (counted, latest) = (work.submission.attempt, work.attempts);
+        let current = self.other_attempt.as_ref().map_or(counted, |other| other.attempt);
+        let attempt = if current > 1 { current - 1 } else { latest };
+        self.reset_view();
+        self.other_attempt = (attempt != counted).then(|| {
+            let mut work = Remote::default();
+            work.start(cx.request(Effect::Read(Read::Work(self.work_ref(), attempt))));
+            OtherAttempt { work, texts: BTreeMap::new(), attempt }
+        });
+    }
+}

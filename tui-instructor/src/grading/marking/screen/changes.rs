@@ -1,0 +1,150 @@
+//! The screen that shows what a student changed between two attempts.
+
+use std::cell::RefCell;
+
+use crossterm::event::MouseEvent;
+use lectern_tui_kit::action::{Action, REFRESH, Scope};
+use lectern_tui_kit::remote::{Remote, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use crate::app::effects::{Effect, Message, Read};
+use crate::app::model::{Model, WorkRef};
+use crate::app::program::{Cx, Instructor};
+use crate::grading::marking::keys::{ATTEMPT_CHANGES_SCOPE, EARLIER_ATTEMPT};
+use crate::grading::submissions::diff::{Base, Diff};
+
+/// The kind of a row, which decides its style.
+#[derive(Clone, Copy)]
+enum Kind {
+    Heading,
+    Hunk,
+    Added,
+    Removed,
+    Unchanged,
+}
+
+/// One line on the screen.
+type Row = (Kind, String);
+
+/// Compares one attempt with an earlier one.
+pub struct ChangesScreen {
+    work_ref: WorkRef,
+    student_name: String,
+    attempt: u32,
+    base: Base,
+    diff: Remote<Diff>,
+    /// The wrapped rows, and the width that they were wrapped to.
+    rows: RefCell<Option<(u16, Vec<Row>)>>,
+    scroll: Scroll,
+}
+
+impl ChangesScreen {
+    /// Creates the screen that compares `attempt` with the attempt before it.
+    pub fn new(work_ref: WorkRef, student_name: String, attempt: u32) -> Self {
+        let (diff, rows, scroll) = (Remote::default(), RefCell::default(), Scroll::default());
+        Self { work_ref, student_name, attempt, base: Base::Before(attempt), diff, rows, scroll }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.diff = Remote::default();
+        self.diff.start(cx.request(Effect::Read(Read::Diff(self.work_ref.clone(), self.base, self.attempt))));
+    }
+}
+
+impl Screen<Instructor> for ChangesScreen {
+    fn scope(&self) -> &'static Scope {
+        &ATTEMPT_CHANGES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "changes".into()
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            EARLIER_ATTEMPT => {
+                let from = self.diff.value().map(|diff| diff.from).filter(|from| *from > 1);
+                self.base = Base::Before(from.unwrap_or(self.attempt));
+                self.scroll.to_start();
+            }
+            REFRESH => {}
+            _ => return self.scroll.act(action),
+        }
+        self.load(cx);
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
+        self.scroll.mouse(event);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
+        if let Message::Diff(result) = message {
+            self.diff.finish(request, result);
+            self.rows.take();
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &format!("Changes by {}", self.student_name), true);
+        let Some(inner) = placeholders::draw_load_state(&self.diff, "the changes", inner, canvas) else { return };
+        let Some(diff) = self.diff.value() else { return };
+        let theme = canvas.ctx.theme;
+        let body = canvas.header(inner, [Line::styled(diff.summary(), theme.title)]);
+        let mut cache = self.rows.borrow_mut();
+        cache.take_if(|(width, _)| *width != body.width);
+        let (_, rows) = cache.get_or_insert_with(|| (body.width, wrapped_rows(diff, body.width.into())));
+        let line = |at: usize| {
+            let style = match rows[at].0 {
+                Kind::Heading => theme.title,
+                Kind::Hunk => theme.dim,
+                Kind::Added => theme.good,
+                Kind::Removed => theme.bad,
+                Kind::Unchanged => theme.text,
+            };
+            Line::styled(rows[at].1.clone(), style)
+        };
+        self.scroll.view(rows.len(), line, body, canvas);
+    }
+}
+
+fn wrapped_rows(diff: &Diff, width: usize) -> Vec<(Kind, String)> {
+    let mut rows = Vec::new();
+    for file in &diff.files {
+        if !rows.is_empty() {
+            rows.push((Kind::Unchanged, String::new()));
+        }
+        rows.extend(text::wrap(&file.heading(), width).into_iter().map(|row| (Kind::Heading, row)));
+        for line in text::clean_body(&file.hunks).replace('\t', "    ").lines() {
+            let (kind, sign) = match line.chars().next() {
+                Some('@') => (Kind::Hunk, " "),
+                Some('+') => (Kind::Added, "+"),
+                Some('-') => (Kind::Removed, "-"),
+                _ => (Kind::Unchanged, " "),
+            };
+            // Wrap at the screen's edge rather than at spaces, because spaces matter in code. Repeat the `+` or `-` on
+            // each wrapped row, for terminals without colour.
+            let (mut row, mut used) = (String::new(), 0);
+            for letter in line.chars() {
+                let letter_width = text::width(letter.encode_utf8(&mut [0; 4]));
+                if used + letter_width > width.max(3) {
+                    rows.push((kind, std::mem::replace(&mut row, sign.into())));
+                    used = 1;
+                }
+                row.push(letter);
+                used += letter_width;
+            }
+            rows.push((kind, row));
+        }
+    }
+    rows
+}

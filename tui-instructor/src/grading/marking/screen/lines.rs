@@ -1,0 +1,159 @@
+//! Lets the grader comment on individual lines. The grader selects a line with the scroll keys and presses `a` to write
+//! a comment.
+
+use lectern_extract::{CellLine, Notebook};
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
+use lectern_tui_kit::remote::Remote;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::text;
+
+use super::GradingScreen;
+use super::parts::{self, Note, Part};
+use crate::app::effects::FileText;
+use crate::app::model::{Model, WorkRef};
+use crate::app::program::Cx;
+use crate::grading::marking::line_comments::LineRef;
+
+/// The number of lines by which the Page Up and Page Down keys move the selection.
+const PAGE_LINES: usize = 10;
+
+impl GradingScreen {
+    /// Returns the id of the displayed file, or an empty string for the submission's text. Returns `None` if the
+    /// displayed part has no source lines to comment on.
+    fn commentable_file_id(&self, model: &Model) -> Option<String> {
+        let work = self.work(model)?;
+        match parts::list(work).get(self.part)? {
+            Part::Tests => None,
+            Part::Text => Some(String::new()),
+            Part::File(at) => {
+                let file = work.submission.files.get(*at)?;
+                let text = model.grading.file_text(&file.file_id);
+                let is_text = matches!(text, Some(FileText::Text(_) | FileText::Notebook(_)));
+                is_text.then(|| file.file_id.clone())
+            }
+        }
+    }
+
+    /// Returns true if the displayed part accepts line comments. Only the attempt that counts can be commented on.
+    pub(super) fn can_comment_on_lines(&self, model: &Model) -> bool {
+        self.other_attempt.is_none() && self.commentable_file_id(model).is_some()
+    }
+
+    /// Turns line selection on or off. The selection starts at the first visible line.
+    pub(super) fn toggle_line_selection(&mut self) {
+        self.selected_line = match self.selected_line {
+            Some(_) => None,
+            None => Some(self.row_cache.line_at(self.scroll.first())),
+        };
+    }
+
+    /// Moves the line selection. Returns false if no line is selected or the action isn't a movement.
+    pub(super) fn move_line(&mut self, action: &Action) -> bool {
+        let Some(line) = self.selected_line else { return false };
+        let last = self.row_cache.line_count().max(1);
+        let line = match *action {
+            DOWN => line + 1,
+            UP => line - 1,
+            PAGE_DOWN | READER_PAGE_DOWN => line + PAGE_LINES,
+            PAGE_UP | READER_PAGE_UP => line.saturating_sub(PAGE_LINES),
+            TOP => 1,
+            BOTTOM => last,
+            _ => return false,
+        };
+        let line = line.clamp(1, last);
+        self.selected_line = Some(line);
+        let (from, to) = self.row_cache.rows_of(line);
+        self.scroll.reveal(from..to);
+        true
+    }
+
+    fn selected_spot(&self, model: &Model) -> Option<LineRef> {
+        let (file_id, attempt) = (self.commentable_file_id(model)?, self.work(model)?.submission.attempt);
+        let (cell, line) = match notebook(&file_id, model) {
+            Some(notebook) => notebook.cell_line(self.selected_line?).map(|at| (at.cell, at.line))?,
+            None => (0, u32::try_from(self.selected_line?).ok()?),
+        };
+        Some(LineRef { work_ref: self.work_ref(), attempt, file_id, cell, line })
+    }
+
+    /// Returns the user's own saved comment at `spot`.
+    fn own_comment<'m>(&self, spot: &LineRef, model: &'m Model) -> Option<&'m v1::LineComment> {
+        let me = model.me.as_ref().map_or("", |me| &*me.username);
+        let comments = &self.work(model)?.submission.line_comments;
+        let is_own = |it: &&v1::LineComment| it.author.as_ref().is_some_and(|author| author.username == me);
+        comments
+            .iter()
+            .filter(is_own)
+            .find(|it| (&it.file_id, it.cell, it.line) == (&spot.file_id, spot.cell, spot.line))
+    }
+
+    /// Opens the editor for a comment on the selected line, prefilled with the user's earlier comment there.
+    pub(super) fn edit_line_comment(&mut self, cx: &Cx<'_>) {
+        let Some(spot) = self.selected_spot(cx.model) else { return };
+        let own = self.own_comment(&spot, cx.model).cloned();
+        let unsaved = cx.model.grading.pending_comments.text(&spot).map(ToOwned::to_owned);
+        let text = unsaved.or_else(|| own.as_ref().map(|it| it.text.clone())).unwrap_or_default();
+        self.feedback.set_text(&text);
+        self.synced_revision = self.feedback.revision();
+        self.line_comment_edit = Some((spot, own));
+        self.writing = true;
+    }
+
+    /// Sends the line comment being edited to the server.
+    pub(super) fn send_line_comment(&mut self, cx: &mut Cx<'_>) {
+        let Some((spot, before)) = self.line_comment_edit.take() else { return };
+        let text = self.feedback.text().trim_end().to_owned();
+        let is_counted_attempt = self.work(cx.model).is_some_and(|work| work.submission.attempt == spot.attempt);
+        let own = if is_counted_attempt { self.own_comment(&spot, cx.model).cloned() } else { before };
+        let attempt = spot.attempt;
+        let Some(effect) = cx.model.grading.pending_comments.start_save(spot, text, own.unwrap_or_default()) else {
+            return;
+        };
+        if !is_counted_attempt {
+            let notice = format!("Your comment is on attempt {attempt}. Another attempt counts now.");
+            cx.toast(Tone::Plain, notice);
+        }
+        cx.run(effect);
+    }
+
+    /// Returns the line comments on a file, or on the submission's text if `file_id` is empty. If the user has an
+    /// unsaved edit of a comment, the edit is returned instead of the saved version.
+    pub(super) fn line_comments(&self, work_ref: &WorkRef, file_id: &str, model: &Model) -> Vec<Note> {
+        let notebook = notebook(file_id, model);
+        // In a notebook, a comment may refer to a line of the raw file. If that line isn't part of a cell, show the
+        // comment at the top.
+        let line = |cell: u32, line: u32| match notebook {
+            Some(notebook) => {
+                let from_file_line = if cell == 0 { notebook.at_file_line(line) } else { None };
+                notebook.line_of(from_file_line.unwrap_or(CellLine { cell, line })).unwrap_or(1)
+            }
+            None => usize::try_from(line).unwrap_or(usize::MAX),
+        };
+        let me = model.me.as_ref().map_or("", |me| &*me.username);
+        let viewed = self.viewed_attempt(model).and_then(Remote::value);
+        let attempt = viewed.map_or(0, |work| work.submission.attempt);
+        let own: Vec<_> = model.grading.pending_comments.in_file(work_ref, attempt, file_id).collect();
+        let stored = viewed.map(|work| work.submission.line_comments.as_slice()).unwrap_or_default();
+        let stored = stored.iter().filter(|it| it.file_id == file_id).filter_map(|it| {
+            let author = it.author.clone().unwrap_or_default();
+            let is_at = |spot: &LineRef| (spot.cell, spot.line) == (it.cell, it.line);
+            let replaced = author.username == me && own.iter().any(|(spot, ..)| is_at(spot));
+            let label = format!("{}: {}", text::clean(&author.name), it.text);
+            (!replaced).then(|| Note { line: line(it.cell, it.line), text: label })
+        });
+        let unsaved = own.iter().filter(|(_, text, _)| !text.is_empty()).map(|(spot, text, refused)| {
+            let state = if *refused { "NOT saved" } else { "being saved" };
+            Note { line: line(spot.cell, spot.line), text: format!("{state}: {text}") }
+        });
+        stored.chain(unsaved).collect()
+    }
+}
+
+/// Returns the parsed notebook if the file is a notebook and has been loaded.
+fn notebook<'m>(file_id: &str, model: &'m Model) -> Option<&'m Notebook> {
+    match model.grading.file_text(file_id) {
+        Some(FileText::Notebook(notebook)) => Some(notebook),
+        _ => None,
+    }
+}

@@ -1,0 +1,520 @@
+//! Draws the grading screen. The submission is on the left, and the score, feedback and student list are on the right.
+//! A narrow screen stacks the panes vertically.
+
+use lectern_extract::is_notebook;
+use lectern_proto::v1;
+use lectern_text::format::{parse_points, points};
+use lectern_tui_kit::remote::Remote;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::shared::check;
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::{Position, Rect};
+use ratatui::text::{Line, Span};
+
+use super::parts::{self, Part, Row};
+use super::pointer::Target;
+use super::students::{self, grade_status, status_counts_line, status_style, status_symbol};
+use super::{GradingScreen, labels};
+use crate::app::effects::{FileText, MAX_SHOWN_FILES, Work};
+use crate::app::model::{Model, WorkRef};
+use crate::grading::marking::grading_session::GradeState;
+use crate::grading::marking::save::SaveState;
+use crate::ui::names;
+
+/// The minimum width for showing panes side by side. Narrower screens stack them.
+const MIN_SIDE_BY_SIDE_WIDTH: u16 = 70;
+/// The minimum number of rows for the score and its details in the wide layout.
+const MIN_SCORE_ROWS: u16 = 4;
+/// The number of rows of test results that are shown above the submission. The tests tab has the full results.
+const TEST_ROWS: usize = 2;
+/// The maximum width of a row in the student list. It keeps the score close to the name.
+const MAX_STUDENT_ROW_WIDTH: u16 = 52;
+/// The height of the feedback pane when the student list fits below it.
+const FEEDBACK_ROWS: u16 = 9;
+
+impl GradingScreen {
+    pub(super) fn view_all(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        if self.students.is_empty() {
+            return canvas.line(area, Line::styled("There are no students to grade.", canvas.ctx.theme.dim));
+        }
+        if area.width >= MIN_SIDE_BY_SIDE_WIDTH {
+            let right = (area.width * 2 / 5).clamp(32, 52);
+            let left = Rect { width: area.width - right, ..area };
+            self.view_work(model, left, canvas);
+            self.view_side(model, Rect { x: left.right(), width: right, ..area }, canvas);
+        } else {
+            let below = match self.rubric_height(model, area.width.saturating_sub(1), canvas.ctx) {
+                _ if self.writing => area.height / 2,
+                Some(rows) => rows.min(area.height / 2),
+                None => 3.min(area.height),
+            };
+            let above = Rect { height: area.height - below, ..area };
+            self.view_work(model, above, canvas);
+            self.view_compact(model, Rect { y: above.bottom(), height: below, ..area }, canvas);
+        }
+    }
+
+    fn view_work(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let heading = format!(
+            "{} {} {} of {}",
+            self.student_name(),
+            canvas.ctx.glyphs.separator,
+            self.student_index + 1,
+            self.students.len()
+        );
+        let inner = canvas.pane(area, &heading, !self.writing && self.is_work_focused());
+        self.clickable(area, Target::Work);
+        let not_loaded = Remote::default();
+        let work = self.viewed_attempt(model).unwrap_or(&not_loaded);
+        let Some(content_area) = placeholders::draw_load_state(work, "the submission", inner, canvas) else { return };
+        let Some(work) = work.value() else { return };
+        if work.submission.attempt == 0 && self.is_on_paper(model) {
+            return self.view_paper(model, content_area, canvas);
+        }
+        if work.submission.attempt == 0 {
+            let notice = "Nothing was submitted. You can still give a score.";
+            return canvas.lines(content_area, text::wrapped(notice, content_area.width, canvas.ctx.theme.dim));
+        }
+        let mut header = vec![submission_time_line(work, canvas.ctx)];
+        if let Some(notice) = self.attempt_changed_warning(model) {
+            header.extend(text::wrapped(&notice, content_area.width, canvas.ctx.theme.warn));
+        }
+        if self.other_attempt.is_some() {
+            header.push(Line::styled("This attempt does not count.", canvas.ctx.theme.warn));
+        }
+        if let Some(team) = &work.submission.team {
+            let notice = format!("{}: {}", team.name, lectern_cli::courses::team::members(team));
+            header.extend(text::wrapped(&text::clean(&notice), content_area.width, canvas.ctx.theme.info));
+        }
+        header.extend(self.other_grader_lines(model, canvas.ctx));
+        if let Some(note) = lectern_cli::coursework::submission::staff_note(&work.submission) {
+            header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
+        }
+        if !work.submission.comment.is_empty() {
+            let note = format!("Note: {}", text::clean(&work.submission.comment));
+            header.extend(text::wrapped(&note, content_area.width, canvas.ctx.theme.info));
+        }
+        if let Some(found) = &work.check {
+            header.push(Line::from(check::status(found, canvas.ctx)));
+            header.extend(check::tests(found, content_area.width, TEST_ROWS, canvas.ctx));
+        }
+        let parts = parts::list(work);
+        if !parts.is_empty() {
+            let tabs = tabs(work, &parts, self.part, canvas.ctx);
+            let mut tab = Rect { width: 0, ..content_area.rows().nth(header.len()).unwrap_or_default() };
+            for (at, span) in tabs.spans.iter().enumerate() {
+                tab = Rect { x: tab.right(), width: u16::try_from(span.width()).unwrap_or(0), ..tab };
+                self.clickable(tab.intersection(content_area), Target::File(at));
+            }
+            header.push(tabs);
+        }
+        header.extend(self.prompt_lines(model, content_area.width, usize::from(content_area.height / 3), canvas.ctx));
+        let rows = u16::try_from(header.len()).unwrap_or(u16::MAX).min(content_area.height);
+        canvas.lines(Rect { height: rows, ..content_area }, header);
+        let below = Rect { y: content_area.y + rows, height: content_area.height - rows, ..content_area };
+        match parts.get(self.part) {
+            Some(Part::Text) => self.view_text(model, ("", ""), &work.submission.text, work, below, canvas),
+            Some(Part::File(at)) => self.view_file(model, work, *at, below, canvas),
+            Some(Part::Tests) => {
+                let lines = work.check.as_deref().map(|found| check::lines(found, true, below.width, canvas.ctx));
+                let lines = lines.unwrap_or_default();
+                self.scroll.view(lines.len(), |at| lines[at].clone(), below, canvas);
+            }
+            None => {}
+        }
+    }
+
+    /// Returns true if students submit nothing through Lectern, as in an exam on paper.
+    fn is_on_paper(&self, model: &Model) -> bool {
+        let mut assignments = model.cache.assignments.get(&self.hw.course).into_iter().flatten();
+        assignments.any(|it| it.slug == self.hw.assignment && crate::assignments::assignment::screen::is_on_paper(it))
+    }
+
+    /// Draws the students in place of the submission, since work on paper has nothing to show.
+    fn view_paper(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let hint = match (self.rubric(model), self.marking.across_students) {
+            (None, _) => "Type a score and press enter. To grade by question, add a rubric.",
+            (Some(_), false) => {
+                "Type a score, then c for the next question. Press b to grade one question for everybody."
+            }
+            (Some(_), true) => "Type this question's score and press enter. Press b to grade each student in full.",
+        };
+        let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
+        self.view_student_rows(model, below, canvas);
+    }
+
+    fn view_file(&self, model: &Model, work: &Work, at: usize, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        let Some(file) = work.submission.files.get(at) else { return };
+        match self.file_text(&file.file_id, model) {
+            Some(FileText::Text(body) | FileText::Pages(body)) => {
+                self.view_text(model, (&file.file_id, &file.name), body, work, area, canvas);
+            }
+            Some(FileText::Notebook(notebook)) => {
+                self.view_text(model, (&file.file_id, &file.name), notebook.text(), work, area, canvas);
+            }
+            Some(FileText::Refused(reason)) => draw_refusal(&file.name, reason, area, canvas),
+            Some(FileText::Failed(failure)) => placeholders::draw_failure(failure, "the file", area, canvas),
+            None if at < MAX_SHOWN_FILES => canvas.line(
+                area,
+                Line::styled(format!("Loading {} {}", text::clean(&file.name), canvas.ctx.glyphs.ellipsis), theme.dim),
+            ),
+            None => {
+                let reason = format!("only the first {MAX_SHOWN_FILES} files are loaded");
+                draw_refusal(&file.name, &reason, area, canvas);
+            }
+            Some(FileText::Other) => canvas.lines(
+                area,
+                [
+                    Line::raw(format!("{} ({}) is not shown here.", text::clean(&file.name), text::size(file.size))),
+                    Line::styled("Press o to open it in your own viewer.", theme.dim),
+                ],
+            ),
+        }
+    }
+
+    fn view_text(
+        &self,
+        model: &Model,
+        (file, file_name): (&str, &str),
+        body: &str,
+        work: &Work,
+        area: Rect,
+        canvas: &mut Canvas<'_>,
+    ) {
+        let digits = body.lines().count().max(1).to_string().len().max(2);
+        // Notebooks show cell numbers instead of line numbers.
+        let gutter = if area.width >= 44 && !is_notebook(file_name) { digits + 2 } else { 0 };
+        let work_ref = self.work_ref();
+        let name = format!("{}/{file}/{}/{file_name}", work_ref.user, work.submission.attempt);
+        let notes = self.line_comments(&work_ref, file, model);
+        let rows = self.row_cache.rows(&name, body, notes, usize::from(area.width).saturating_sub(gutter).max(1));
+        if file.is_empty()
+            && let Some(line) = self.take_answer_line(body, model)
+        {
+            self.scroll.scroll_to(self.row_cache.rows_of(line).0);
+        }
+        let theme = canvas.ctx.theme;
+        let line = |at: usize| {
+            let row = &rows[at];
+            let mut spans = Vec::new();
+            let number = match row {
+                Row::Text(number, true, _) => number.to_string(),
+                _ => String::new(),
+            };
+            let is_selected = self.selected_line == Some(row.line());
+            if gutter > 0 {
+                spans.push(Span::styled(
+                    format!("{number:>digits$}  "),
+                    if is_selected { theme.selected } else { theme.dim },
+                ));
+            }
+            match row {
+                Row::Note(_, content) => spans.push(Span::styled(content.clone(), theme.info)),
+                Row::Text(_, _, parts) => spans.extend(parts.iter().map(|(kind, content)| {
+                    let style = kind.map_or(theme.text, |kind| kind.style(&theme));
+                    Span::styled(content.clone(), if is_selected { theme.selected } else { style })
+                })),
+            }
+            Line::from(spans)
+        };
+        self.scroll.view(rows.len(), line, area, canvas);
+        for (cells, row) in area.rows().zip(rows.iter().skip(self.scroll.first())) {
+            self.clickable(cells, Target::Line(row.line()));
+        }
+    }
+
+    /// Returns a warning if the attempt that counts has changed since the user started typing. The input still applies
+    /// to the attempt it was typed for.
+    fn attempt_changed_warning(&self, model: &Model) -> Option<String> {
+        let counted = self.work(model)?.submission.attempt;
+        let typed = model.grading.typed_attempt(&self.work_ref()).filter(|attempt| *attempt != counted)?;
+        Some(format!("Attempt {counted} counts now. You typed for attempt {typed}."))
+    }
+
+    /// Renders a line for each other grader who is currently grading this submission.
+    fn other_grader_lines(&self, model: &Model, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let holds = model.cache.holds.get(&self.hw).map(Vec::as_slice).unwrap_or_default();
+        let me = model.me.as_ref().map_or("", |me| &*me.username);
+        let work_ref = self.work_ref();
+        let active_holds = holds.iter().filter(|hold| {
+            hold.expires_at_ms > ctx.now_ms
+                && hold.student.as_ref().is_some_and(|who| who.username == work_ref.user)
+                && hold.grader.as_ref().is_some_and(|who| who.username != me)
+        });
+        active_holds
+            .map(|hold| Line::styled(format!("{} is grading this", labels::name(hold.grader.as_ref())), ctx.theme.warn))
+            .collect()
+    }
+
+    fn view_side(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let work_ref = self.work_ref();
+        let details = self.score_details(model, &work_ref, area.width.saturating_sub(2), canvas.ctx);
+        let score_rows = u16::try_from(details.len() + 1).unwrap_or(u16::MAX).max(MIN_SCORE_ROWS);
+        // Subtract the two borders and one column of padding.
+        let rubric = self.rubric_height(model, area.width.saturating_sub(3), canvas.ctx);
+        // Leave a line or two for the feedback.
+        let rows = rubric.unwrap_or(score_rows).saturating_add(2).min(area.height.saturating_sub(4));
+        let score = Rect { height: rows, ..area };
+        let title = match (rubric, self.is_individual_grade(model)) {
+            (Some(_), _) if self.marking.across_students => "Rubric, by question",
+            (Some(_), _) => "Rubric",
+            (None, Some(true)) => "Individual score",
+            (None, Some(false)) => "Team score",
+            (None, None) if self.work(model).is_some_and(|work| work.submission.late) => "Score before deductions",
+            (None, None) => "Score",
+        };
+        let inner = canvas.pane(score, title, !self.writing && !self.is_work_focused());
+        self.clickable(score, Target::Score);
+        if rubric.is_some() {
+            self.view_rubric(model, &work_ref, inner, canvas);
+        } else {
+            canvas.lines(inner, [self.score_line(model, &work_ref, canvas.ctx)].into_iter().chain(details));
+            self.score_cursor(model, &work_ref, inner, canvas);
+        }
+        let remaining = area.height - score.height;
+        let has_list = remaining > FEEDBACK_ROWS + 4 && !self.is_on_paper(model);
+        let feedback_rows = if has_list { FEEDBACK_ROWS } else { remaining };
+        let feedback = Rect { y: score.bottom(), height: feedback_rows, ..area };
+        self.view_feedback(model, &work_ref, feedback, canvas);
+        let list = Rect { y: feedback.bottom(), height: remaining - feedback_rows, ..area };
+        if list.height > 0 {
+            self.view_students(model, list, canvas);
+        }
+    }
+
+    /// Renders the details below the score, wrapped to `width`: save status, late deduction, grader and visibility.
+    fn score_details(&self, model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let mut lines = state_lines(model, work_ref, ctx);
+        lines.extend(self.lateness_line(model, work_ref, ctx));
+        if self.is_individual_grade(model) == Some(false) && self.work(model).is_some_and(|work| work.submission.late) {
+            lines.push(Line::styled("each member has their own deduction", ctx.theme.dim));
+        }
+        if let Some(grade) = model.grading.grade(work_ref) {
+            let grader = if grade.by_checker {
+                "the tests".into()
+            } else if grade.automatic && grade.attempt > 0 {
+                // The points came either from submitting or from a quiz. A quiz is recognized by having neither files
+                // nor text.
+                let has_content = |work: &Work| !work.submission.files.is_empty() || !work.submission.text.is_empty();
+                if self.work(model).is_some_and(has_content) { "submitting".into() } else { "the quiz".into() }
+            } else if grade.automatic {
+                "the policy for missing work".into()
+            } else {
+                labels::name(grade.grader.as_ref())
+            };
+            let visibility = if grade.posted { "the student sees it" } else { "hidden from the student" };
+            lines.push(Line::styled(format!("{} by {grader}, {visibility}", points(grade.score)), ctx.theme.dim));
+            if grade.frozen {
+                lines.push(Line::styled("frozen: the current rules give less", ctx.theme.warn));
+            }
+            if !grade.grade_matches_current_submission {
+                let warning = match grade.attempt {
+                    0 => "graded before any submission".into(),
+                    attempt => format!("graded attempt {attempt}"),
+                };
+                lines.push(Line::styled(warning, ctx.theme.warn));
+            }
+        }
+        lines.into_iter().flat_map(|line| text::wrapped(&line.to_string(), width, line.style)).collect()
+    }
+
+    fn score_line(&self, model: &Model, work_ref: &WorkRef, ctx: &RenderContext) -> Line<'static> {
+        let score = model.grading.score(work_ref);
+        let typed = model.grading.input(work_ref).is_some_and(|entry| entry.score.is_some());
+        let style = if typed { ctx.theme.accent } else { ctx.theme.title };
+        // A score above the maximum is allowed, but is flagged so that the user double-checks it.
+        let exceeds_maximum = parse_points(score.trim()).is_ok_and(|score| score > self.points_possible);
+        Line::from(vec![
+            Span::styled(SCORE_LABEL, ctx.theme.key),
+            Span::styled(
+                text::pad_left(&text::clean(&score), SCORE_WIDTH, ctx.glyphs.ellipsis),
+                style.add_modifier(ratatui::style::Modifier::UNDERLINED),
+            ),
+            Span::styled(format!(" of {}", points(self.points_possible)), ctx.theme.text),
+            Span::styled(if exceeds_maximum { " (extra)" } else { "" }, ctx.theme.warn),
+        ])
+    }
+
+    fn score_cursor(&self, model: &Model, work_ref: &WorkRef, area: Rect, canvas: &mut Canvas<'_>) {
+        let typing =
+            self.marking.typing_score && model.grading.input(work_ref).is_some_and(|entry| entry.score.is_some());
+        let column = u16::try_from(SCORE_LABEL.len() + SCORE_WIDTH).unwrap_or(0);
+        if !self.writing && typing && column < area.width && area.height > 0 {
+            canvas.cursor = Some(Position::new(area.x + column, area.y));
+        }
+    }
+
+    fn view_feedback(&self, model: &Model, work_ref: &WorkRef, area: Rect, canvas: &mut Canvas<'_>) {
+        if area.height == 0 {
+            return;
+        }
+        let title = match (&self.marking.comment_on, self.writing) {
+            _ if self.line_comment_edit.is_some() => "Comment on the line",
+            (Some(_), true) => "Comment on the criterion",
+            _ => "Feedback",
+        };
+        let inner = canvas.pane(area, title, self.writing);
+        self.clickable(area, Target::Feedback);
+        if self.writing {
+            return self.feedback.view(inner, canvas, true);
+        }
+        let feedback = text::clean_body(&model.grading.feedback(work_ref));
+        if self.selected_line.is_some() {
+            let hint = "Press a to comment on the selected line.";
+            return canvas.lines(inner, text::wrapped(hint, inner.width, canvas.ctx.theme.accent));
+        }
+        if feedback.trim().is_empty() {
+            let or_line = if self.can_comment_on_lines(model) { ", or i to comment on a line" } else { "" };
+            let hint = format!("Press f to write feedback{or_line}.");
+            return canvas.lines(inner, text::wrapped(&hint, inner.width, canvas.ctx.theme.dim));
+        }
+        canvas.lines(inner, text::wrap(&feedback, inner.width.into()).into_iter().map(Line::from));
+    }
+
+    fn view_students(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, "Students", false);
+        self.view_student_rows(model, inner, canvas);
+    }
+
+    fn view_student_rows(&self, model: &Model, inner: Rect, canvas: &mut Canvas<'_>) {
+        let counts = status_counts_line(&model.grading, &self.hw, &self.students, canvas.ctx);
+        canvas.line(Rect { height: inner.height.min(1), ..inner }, counts);
+        let rows = Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner };
+        let height = usize::from(rows.height);
+        let first = self.student_index.saturating_sub(height / 2).min(self.students.len().saturating_sub(height));
+        for (row, at) in rows.rows().zip(first..self.students.len()) {
+            let Some(work_ref) = self.work_ref_at(at) else { continue };
+            self.clickable(row, Target::Student(at));
+            let status = model.grading.grade_state(&work_ref);
+            let score = students::score_label(&model.grading, &work_ref);
+            // Leave room for the pointer, the status symbol and one column of padding before the border.
+            let width = usize::from(row.width.min(MAX_STUDENT_ROW_WIDTH)).saturating_sub(6);
+            let mut spans = vec![Span::raw(if at == self.student_index {
+                text::pad(canvas.ctx.glyphs.pointer, 2, "")
+            } else {
+                "  ".into()
+            })];
+            let symbol = status_symbol(status, canvas.ctx);
+            spans.push(Span::styled(text::pad(&symbol.to_string(), 3, ""), symbol.style));
+            let name_width = width.saturating_sub(text::width(&score) + 1);
+            let name = self.students.get(at).map(|it| names::fit(it, name_width, canvas.ctx.glyphs.ellipsis));
+            spans.push(Span::raw(text::pad_before(&name.unwrap_or_default(), &score, width, "")));
+            spans.push(Span::raw(score));
+            canvas.line(row, Line::from(spans));
+        }
+    }
+
+    /// Draws the score, status and feedback in a few lines, for narrow screens.
+    fn view_compact(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let work_ref = self.work_ref();
+        let ctx = canvas.ctx;
+        if self.rubric(model).is_some() {
+            if self.writing {
+                self.view_feedback(model, &work_ref, area, canvas);
+            } else {
+                self.view_rubric(model, &work_ref, area, canvas);
+            }
+            return;
+        }
+        let mut line = self.score_line(model, &work_ref, ctx);
+        let status = model.grading.grade_state(&work_ref);
+        line.spans.push(Span::styled(format!("  {}", grade_status(status)), status_style(status, ctx)));
+        if self.is_individual_grade(model) == Some(true) {
+            line.spans.push(Span::styled(", individual", ctx.theme.info));
+        }
+        if let Some(lateness) = self.lateness_line(model, &work_ref, ctx) {
+            line.spans.push(Span::raw(", "));
+            line.spans.extend(lateness.spans.into_iter().map(|span| span.patch_style(lateness.style)));
+        }
+        canvas.line(area, line);
+        self.score_cursor(model, &work_ref, area, canvas);
+        let below = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
+        if self.writing {
+            return self.view_feedback(model, &work_ref, below, canvas);
+        }
+        let feedback = model.grading.feedback(&work_ref);
+        let first = feedback.lines().next().unwrap_or_default();
+        let excerpt = if first.is_empty() { "f writes feedback".into() } else { text::clean(first) };
+        let students = status_counts_line(&model.grading, &self.hw, &self.students, ctx);
+        canvas.lines(below, [Line::styled(excerpt, ctx.theme.dim), students]);
+    }
+}
+
+const SCORE_LABEL: &str = "Score ";
+const SCORE_WIDTH: usize = 8;
+
+/// Renders the submission time, whether it was late, and the attempt number.
+pub(super) fn submission_time_line(work: &Work, ctx: &RenderContext) -> Line<'static> {
+    let submission = &work.submission;
+    let (timing, style) = if submission.late { ("late", ctx.theme.warn) } else { ("on time", ctx.theme.good) };
+    let attempt = if work.attempts > 1 {
+        let why = match work.counted.because() {
+            _ if work.counted.attempt != submission.attempt => "",
+            v1::CountsBecause::OnTime => ", the latest on time",
+            v1::CountsBecause::Chosen => match work.counted.chosen_by() {
+                v1::ChosenBy::Unspecified => ", chosen by the student",
+                v1::ChosenBy::Staff => ", chosen by the staff",
+                v1::ChosenBy::Posting => ", kept after posting",
+            },
+            v1::CountsBecause::Kept if work.marking.as_ref().is_some_and(|it| it.of_answers && !it.complete) => "",
+            v1::CountsBecause::Kept => ", its score is kept",
+            v1::CountsBecause::Latest if submission.attempt < work.attempts => ", submitted last",
+            v1::CountsBecause::Latest | v1::CountsBecause::Unspecified => "",
+        };
+        format!(" {} attempt {} of {}{why}", ctx.glyphs.separator, submission.attempt, work.attempts)
+    } else {
+        String::new()
+    };
+    Line::from(vec![
+        Span::styled(format!("{} ", ctx.time(submission.submitted_at_ms)), ctx.theme.dim),
+        Span::styled(timing, style),
+        Span::styled(attempt, ctx.theme.dim),
+    ])
+}
+
+/// Renders a tab for each part of the submission, highlighting the active one.
+pub(super) fn tabs(work: &Work, parts: &[Part], active: usize, ctx: &RenderContext) -> Line<'static> {
+    let mut spans = Vec::new();
+    for (at, part) in parts.iter().enumerate() {
+        let name = match part {
+            Part::Text => "text".to_owned(),
+            Part::Tests => "tests".into(),
+            Part::File(file) => {
+                work.submission.files.get(*file).map(|file| text::clean(&file.name)).unwrap_or_default()
+            }
+        };
+        let style = if at == active { ctx.theme.accent } else { ctx.theme.dim };
+        let brackets = if at == active { ("[", "]") } else { (" ", " ") };
+        spans.push(Span::styled(format!("{}{name}{}", brackets.0, brackets.1), style));
+    }
+    Line::from(spans)
+}
+
+/// Renders the grade's save status, including the error if saving failed or is being retried.
+pub(super) fn state_lines(model: &Model, work_ref: &WorkRef, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let status = model.grading.grade_state(work_ref);
+    if matches!(status, GradeState::Blank | GradeState::Graded) {
+        return Vec::new();
+    }
+    let mut label = grade_status(status).to_owned();
+    match model.grading.save_state(work_ref) {
+        Some(SaveState::Waiting(failure)) if status == GradeState::Waiting => {
+            label = format!("waiting for the server, retrying: {}", text::clean(&failure.message));
+        }
+        Some(SaveState::Failed(failure)) if status == GradeState::Failed => {
+            let next = if failure.has_reason("INVALID_ARGUMENT") { "correct it" } else { "press ctrl-s to try again" };
+            label = format!("NOT saved: {}; {next}", text::clean(&failure.sentence()));
+        }
+        _ => {}
+    }
+    vec![Line::styled(label, status_style(status, ctx))]
+}
+
+/// Draws the reason why a file is not shown, and how to open it instead.
+fn draw_refusal(file_name: &str, reason: &str, area: Rect, canvas: &mut Canvas<'_>) {
+    let theme = canvas.ctx.theme;
+    let notice = text::clean(&format!("{file_name} is not shown here: {reason}."));
+    let hint = Line::styled("Press o to open it in your own viewer.", theme.dim);
+    canvas.lines(area, text::wrapped(&notice, area.width, theme.text).chain([hint]));
+}

@@ -1,0 +1,58 @@
+//! Arguments of the `regrade` subcommands, which handle students' regrade requests.
+
+use clap::Subcommand;
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::messages::threads::BodyArgs;
+use lectern_session::args::{CourseArg, NumberedArg};
+use lectern_text::format;
+
+/// The `regrade` subcommands.
+#[derive(Subcommand, Debug)]
+pub enum RegradeCommand {
+    /// List regrade requests, including decided ones.
+    List {
+        /// The course, such as `cs101`.
+        course: CourseArg,
+        /// Only open requests.
+        #[arg(long)]
+        open: bool,
+        /// Only requests that are waiting for your decision.
+        #[arg(long)]
+        mine: bool,
+        /// The section to show.
+        #[command(flatten)]
+        section: SectionArg,
+    },
+    /// Grant a request.
+    ///
+    /// Use `thread show` to read the request, and `thread reply` to ask the student a question.
+    Grant {
+        /// The request, such as `cs101/12`.
+        request: NumberedArg,
+        /// The new score before any late deduction, as in `grade set`. Not needed if you changed the grade already.
+        #[arg(long, value_name = "SCORE", value_parser = format::parse_points, conflicts_with = "score")]
+        given: Option<i64>,
+        /// The new score after any late deduction.
+        #[arg(long, value_parser = format::parse_points)]
+        score: Option<i64>,
+        /// A message to the student.
+        #[command(flatten)]
+        body: BodyArgs,
+    },
+    /// Decline a request.
+    #[command(name = "decline", alias = "deny")]
+    Deny {
+        /// The request, such as `cs101/12`.
+        request: NumberedArg,
+        /// A message to the student.
+        #[command(flatten)]
+        body: BodyArgs,
+    },
+    /// Pass a request to somebody else.
+    Route {
+        /// The request, such as `cs101/12`.
+        request: NumberedArg,
+        /// A staff member's username, or `instructors`.
+        to: String,
+    },
+}

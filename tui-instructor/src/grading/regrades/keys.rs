@@ -1,0 +1,24 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, LIST, Scope};
+
+use crate::ui::keys::BY_SECTION;
+
+/// Grants a regrade request, with a new score and a comment.
+pub const GRANT: Action =
+    Action::new("grant", &["y"], "grant", "Grant the request with a new score and a comment.").in_bar();
+/// Declines a regrade request, with a comment.
+pub const DENY: Action = Action::new("deny", &["x"], "decline", "Decline the request with a comment.").in_bar();
+/// Reassigns a regrade request to another staff member.
+pub const REASSIGN: Action =
+    Action::new("route", &["m"], "reassign", "Reassign the request to another staff member.").in_bar();
+/// Opens the submission that a regrade request refers to.
+pub const SEE_WORK: Action =
+    Action::new("work", &["w"], "work", "Open the submission, its grade and its feedback.").in_bar();
+/// Toggles between showing only the regrade requests assigned to the user and showing all of them.
+pub const MINE_ONLY: Action = Action::new("mine-only", &["."], "mine only", "Show only your requests, or all.");
+const REGRADES_GROUP: Group =
+    Group { name: "regrades", title: "Regrade requests", actions: &[GRANT, DENY, REASSIGN, SEE_WORK, MINE_ONLY] };
+/// Key bindings for the list of regrade requests.
+pub const REGRADES_SCOPE: Scope =
+    Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &BY_SECTION, &LIST] };

@@ -1,0 +1,269 @@
+//! The list of a course's regrade requests, and the forms for granting, denying and reassigning them.
+
+use lectern_cli::courses::section::{InSection, Section};
+use lectern_cli::grading::regrade::{reviewer, scores, team};
+use lectern_proto::v1;
+use lectern_text::format::{parse_points, points, regrade_state};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::keys::{DENY, GRANT, MINE_ONLY, REASSIGN, REGRADES_SCOPE, SEE_WORK};
+use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Cx;
+use crate::grading::marking::screen::GradingScreen;
+use crate::legacy::form::{FieldError, FormAction, FormScreen};
+use crate::legacy::listing::{Listing, Rows};
+use crate::ui::labels;
+
+/// The message shown when the list is empty.
+const NO_REQUESTS: &str = "No regrade requests in this course.";
+
+/// The list of a course's regrade requests.
+pub struct Regrades {
+    course: String,
+    mine_only: bool,
+}
+
+impl Regrades {
+    /// Creates the list for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        Self { course: course.to_owned(), mine_only: false }
+    }
+
+    fn open_submission(&self, thread: &v1::Thread, cx: &mut Cx<'_>) {
+        let hw = AssignmentRef { course: self.course.clone(), assignment: thread.assignment_slug.clone() };
+        let possible = thread.regrade.as_ref().map_or(0, |regrade| regrade.points_possible);
+        let students = thread.author.iter().cloned().collect();
+        cx.push(GradingScreen::new(hw, possible, students, 0));
+    }
+}
+
+impl Listing for Regrades {
+    type Row = v1::Thread;
+    type Value = Vec<v1::Thread>;
+
+    const EVENTS: &'static [v1::EventKind] =
+        &[v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::ReadState, v1::EventKind::Thread];
+    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, GRANT, DENY, REASSIGN, SEE_WORK];
+    const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        &REGRADES_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let key = |it: &v1::Thread| it.number.to_string();
+        List::new(Table::new(columns(), key, NO_REQUESTS), "the regrade requests")
+    }
+
+    fn title(&self) -> String {
+        "regrades".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        let label = if self.mine_only { "Your regrade requests" } else { "Regrade requests" };
+        format!("{label} in {}", self.course)
+    }
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    fn read(&self) -> Effect {
+        Effect::Read(Read::Regrades(self.course.clone()))
+    }
+
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
+        if let Message::Regrades(requests) = message { Some(requests) } else { None }
+    }
+
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
+        let decided = rows.selected().filter(|thread| open_regrade(thread).is_none());
+        let decided = decided.filter(|_| matches!(*action, GRANT | DENY | REASSIGN));
+        decided.map(|thread| {
+            format!("This request is already {}.", regrade_state(&thread.regrade.clone().unwrap_or_default()))
+        })
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let thread = rows.selected();
+        match *action {
+            SEE_WORK => {
+                if let Some(thread) = thread {
+                    self.open_submission(thread, cx);
+                }
+            }
+            GRANT | DENY => {
+                if let Some(thread) = thread
+                    && let Some(regrade) = open_regrade(thread)
+                {
+                    cx.push(decision_form(thread, regrade, *action == GRANT));
+                }
+            }
+            REASSIGN => {
+                if let Some(thread) = thread {
+                    cx.push(reassign_form(thread));
+                }
+            }
+            MINE_ONLY => {
+                self.mine_only = !self.mine_only;
+                let only = self.mine_only;
+                let is_mine = |thread: &v1::Thread| thread.regrade.as_ref().is_some_and(|it| it.mine);
+                let empty = if only { "No regrade requests for you." } else { NO_REQUESTS };
+                rows.keep_only(move |thread| !only || is_mine(thread), empty);
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn open(&self, thread: &v1::Thread, cx: &mut Cx<'_>) -> bool {
+        let id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
+        cx.push(ThreadScreen::new(thread.clone(), id, Role::Staff));
+        true
+    }
+
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(requests) = rows.value() else { return rows.view(area, canvas) };
+        let regrades = || requests.iter().filter_map(|thread| thread.regrade.as_ref());
+        let open = regrades().filter(|it| it.state() == v1::RegradeState::Active).count();
+        let mine = regrades().filter(|it| it.mine).count();
+        let theme = canvas.ctx.theme;
+        let sums = [
+            Span::styled(format!("{open} open"), if open > 0 { theme.warn } else { theme.good }),
+            Span::styled(format!("{mine} for you"), if mine > 0 { theme.accent } else { theme.dim }),
+        ];
+        let below = canvas.header(area, canvas.ctx.facts(sums, area.width));
+        rows.view(below, canvas);
+    }
+}
+
+/// Returns the thread's regrade request if it is still undecided.
+fn open_regrade(thread: &v1::Thread) -> Option<&v1::Regrade> {
+    thread.regrade.as_ref().filter(|regrade| regrade.state() == v1::RegradeState::Active)
+}
+
+/// Builds the form for granting or denying a regrade request. Either decision requires a message to the student.
+fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
+    let who = labels::name(thread.author.as_ref());
+    let mut fields = Vec::new();
+    if grant {
+        let before = regrade.entered_score.or(regrade.score_before).map(points).unwrap_or_default();
+        let basis = match regrade.entered_score {
+            Some(_) if regrade.points_deducted == 0 => String::new(),
+            Some(_) => format!(", before {} off for lateness", points(regrade.points_deducted)),
+            None => ", after any late deduction".into(),
+        };
+        let hint = format!("currently {before} of {}{basis}", points(regrade.points_possible));
+        fields.push(Field::points("score", "New score").required().hint(hint));
+    }
+    fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(6));
+    let (course, number, revision) = (thread.course_slug.clone(), thread.number, regrade.grade_revision);
+    // Servers before 0.3 take only the score after the deduction.
+    let is_before_deduction = regrade.entered_score.is_some();
+    let verb = if grant { "Grant" } else { "Deny" };
+    FormScreen::new(format!("{verb}: {} of {who}", thread.assignment_slug), "this", Form::new(fields), move |form| {
+        let score = if grant {
+            Some(parse_points(&form.text("score")).map_err(|message| FieldError { field: "score", message })?)
+        } else {
+            None
+        };
+        let (course, body) = (course.clone(), form.text("body"));
+        let request = v1::DecideRegradeRequest {
+            course,
+            number,
+            grant,
+            body,
+            score: score.filter(|_| !is_before_deduction),
+            grade_revision: revision,
+            entered_score: score.filter(|_| is_before_deduction),
+        };
+        Ok(FormAction::from(Change::DecideRegrade(request)))
+    })
+    .on_conflict(Read::Regrades(thread.course_slug.clone()), move |message, _, _| {
+        let Message::Regrades(Ok(latest)) = message else { return None };
+        let thread = latest.iter().find(|it| it.number == number)?;
+        Some(decision_form(thread, open_regrade(thread)?, grant))
+    })
+    .note(match team(regrade) {
+        team if grant && !team.is_empty() => format!("A decision is final. The new score is also that of {team}."),
+        _ => "A decision is final. The student sees it with the score before and after.".into(),
+    })
+    .on_success(|made, cx| {
+        if let Made::DecideRegrade(v1::DecideRegradeResponse { thread: Some(thread) }) = made {
+            let regrade = thread.regrade.clone().unwrap_or_default();
+            cx.toast(Tone::Good, format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)));
+        }
+    })
+}
+
+/// Builds the form for reassigning a regrade request to another staff member.
+fn reassign_form(thread: &v1::Thread) -> FormScreen {
+    let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
+    let (course, number) = (thread.course_slug.clone(), thread.number);
+    FormScreen::new(format!("Reassign: {}", thread.title), "this", Form::new([field]), move |form| {
+        let request = v1::RouteRegradeRequest { course: course.clone(), number, user: form.text("user") };
+        Ok(FormAction::from(Change::RouteRegrade(request)))
+    })
+    .on_success(|made, cx| {
+        if let Made::RouteRegrade(v1::RouteRegradeResponse { thread: Some(thread) }) = made {
+            let regrade = thread.regrade.clone().unwrap_or_default();
+            cx.toast(Tone::Good, format!("Reassigned to {}.", reviewer(&regrade)));
+        }
+    })
+}
+
+/// Returns the requester's name, followed by the number of teammates who share the grade, such as `Ada +2`.
+fn requester_label(thread: &v1::Thread) -> String {
+    let who = labels::name(thread.author.as_ref());
+    match thread.regrade.as_ref().map_or(0, |regrade| regrade.team.len()) {
+        0 => who,
+        others => format!("{who} +{others}"),
+    }
+}
+
+fn columns() -> Vec<Column<v1::Thread>> {
+    let regrade = |thread: &v1::Thread| thread.regrade.clone().unwrap_or_default();
+    vec![
+        Column::new("#", Width::Fixed(4), |thread: &v1::Thread, _| Line::raw(thread.number.to_string()))
+            .right()
+            .sorted_by(|a, b| a.number.cmp(&b.number)),
+        Column::new("student", Width::Fill(2), |thread: &v1::Thread, _| Line::raw(requester_label(thread)))
+            .min_width(16)
+            .sorted_by(|a, b| labels::name(a.author.as_ref()).cmp(&labels::name(b.author.as_ref()))),
+        Column::new("about", Width::Fill(2), move |thread: &v1::Thread, _| match &*regrade(thread).criterion {
+            "" => Line::raw(thread.assignment_slug.clone()),
+            criterion => Line::raw(format!("{}: {}", thread.assignment_slug, text::clean(criterion))),
+        })
+        .min_width(12)
+        .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
+        Column::new("state", Width::Fixed(9), move |thread: &v1::Thread, ctx| {
+            let regrade = regrade(thread);
+            let active = regrade.state() == v1::RegradeState::Active;
+            Line::styled(regrade_state(&regrade), if active { ctx.theme.warn } else { ctx.theme.dim })
+        }),
+        Column::new("score", Width::Fixed(16), move |thread: &v1::Thread, _| Line::raw(scores(&regrade(thread))))
+            .drop_order(1),
+        Column::new("assigned to", Width::Fill(1), move |thread: &v1::Thread, ctx| {
+            let regrade = regrade(thread);
+            let style = if regrade.mine { ctx.theme.accent } else { ctx.theme.text };
+            Line::styled(if regrade.mine { "you".into() } else { reviewer(&regrade) }, style)
+        })
+        .min_width(11)
+        .drop_order(2),
+        Column::new("new", Width::Fixed(3), |thread: &v1::Thread, ctx| labels::count(thread.unread_count, ctx))
+            .right()
+            .drop_order(3),
+    ]
+}

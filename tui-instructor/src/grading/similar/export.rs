@@ -1,0 +1,252 @@
+//! The `similar export` subcommand, which downloads all submissions into the folder layout that JPlag expects.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use lectern_cli::courses::mirror_dir;
+use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
+use lectern_cli::coursework::{assignment, starter};
+use lectern_files::safe_filename;
+use lectern_proto::v1;
+use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::{Error, Result, Session};
+use lectern_text as text;
+use serde_json::json;
+
+use super::layout::{self, EARLIER, STARTER, SUBMISSIONS};
+use crate::grading::offline;
+use crate::grading::similar::args::ExportSimilarArgs;
+use crate::grading::submissions::command::summaries;
+
+/// JPlag's language names, each with its file extensions.
+const LANGUAGES: [(&str, &[&str]); 13] = [
+    ("java", &["java"]),
+    ("python3", &["py"]),
+    ("c", &["c", "h"]),
+    ("cpp", &["cpp", "cc", "cxx", "hpp"]),
+    ("csharp", &["cs"]),
+    ("go", &["go"]),
+    ("javascript", &["js", "mjs"]),
+    ("typescript", &["ts"]),
+    ("kotlin", &["kt"]),
+    ("rlang", &["r"]),
+    ("rust", &["rs"]),
+    ("scala", &["scala"]),
+    ("swift", &["swift"]),
+];
+/// The JPlag language to use if no file has a known extension.
+const FALLBACK_LANGUAGE: &str = "text";
+/// Starter code is only passed to JPlag if it has at least this many lines. JPlag rejects shorter starter code, and
+/// such code would be too short to produce a match anyway.
+const MIN_STARTER_LINES: usize = 15;
+
+/// The file in the exported folder that JPlag writes.
+pub const RESULT: &str = "similar.jplag";
+/// The previous result is renamed to this when the work is exported again.
+const PREVIOUS_RESULT: &str = "similar-previous.jplag";
+
+/// The outcome of an export.
+pub struct Exported {
+    /// The number of submissions, not counting earlier terms.
+    pub submissions: usize,
+    language: &'static str,
+    files: Vec<(String, SyncOutcome)>,
+    /// The arguments to run JPlag with.
+    pub arguments: Vec<String>,
+}
+
+pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
+    let ExportSimilarArgs { assignment, dir, .. } = args;
+    let Exported { submissions, language, files, arguments } = export(args, session).await?;
+    let command = shell_command(&arguments);
+    let value = json!({
+        "submissions": submissions, "language": language, "command": command, "files": mirror_dir::to_json(dir, &files),
+    });
+    session.show(value, || {
+        let count = text::count(submissions, "submission", "submissions");
+        let result = quoted(&dir.join(RESULT));
+        format!(
+            "{count} to compare.\n{}\n\nRun JPlag 6.2 or newer (https://github.com/jplag/JPlag/releases):\n  {command}\n\
+             Then list the similar passages:\n  lectern-instructor similar show {result} {assignment}",
+            mirror_dir::describe(dir, &files)
+        )
+    })
+}
+
+/// Saves the work in the folder, and sets an earlier result aside.
+pub async fn export(args: &ExportSimilarArgs, session: &Session) -> Result<Exported> {
+    let ExportSimilarArgs { assignment, dir, with } = args;
+    if with.contains(assignment) {
+        return Err(Error::usage(format!("{assignment} is compared anyway; name another one with --with")));
+    }
+    let found = assignment::get(assignment, session).await?;
+    let mut wanted = files_to_export(assignment, SUBMISSIONS, false, session).await?;
+    let language = most_common_language(wanted.iter().map(|file| &*file.path));
+    let mut earlier = Vec::new();
+    for other in with {
+        let folder = format!("{EARLIER}/{}", layout::earlier_folder(other));
+        let files = files_to_export(other, &folder, found.names_hidden, session).await?;
+        if !files.is_empty() {
+            earlier.push(folder);
+        }
+        wanted.extend(files);
+    }
+    let submissions = count_submissions(&wanted);
+    let mut folder = MirrorDir::open(dir, &format!("work to compare of {assignment}"))?;
+    let files = folder.sync(wanted, ForceArg::default(), session).await?;
+    let has_starter = save_starter(assignment, &found, &dir.join(STARTER), language, session).await?;
+    // Rename the old result, so that it isn't mistaken for a new one if JPlag fails or is never run.
+    let result = dir.join(RESULT);
+    if result.exists() {
+        std::fs::rename(&result, dir.join(PREVIOUS_RESULT)).map_err(|error| Error::io(&result, error))?;
+    }
+    Ok(Exported { submissions, language, files, arguments: jplag_arguments(dir, language, has_starter, &earlier) })
+}
+
+fn count_submissions(files: &[MirrorFile]) -> usize {
+    let folders = files.iter().filter_map(|file| file.path.strip_prefix(SUBMISSIONS)?.split('/').nth(1));
+    folders.collect::<std::collections::BTreeSet<_>>().len()
+}
+
+/// Lists the files to export for an assignment, with one folder per submission under `root`.
+async fn files_to_export(
+    assignment: &AssignmentRef,
+    root: &str,
+    without_names: bool,
+    session: &Session,
+) -> Result<Vec<MirrorFile>> {
+    let rows = summaries(assignment, false, session).await?;
+    let (folders, rows): (Vec<String>, Vec<v1::SubmissionSummary>) =
+        layout::folders(&rows, without_names).into_iter().map(|(folder, row)| (folder, row.clone())).unzip();
+    let works = offline::fetch_submissions(assignment, &rows, session).await?;
+    let files =
+        folders.iter().zip(&works).flat_map(|(folder, work)| submission_files(work, &format!("{root}/{folder}")));
+    Ok(files.collect())
+}
+
+/// Lists the files to export for one submission, under `folder`. A text answer becomes a file too.
+fn submission_files(work: &v1::Submission, folder: &str) -> Vec<MirrorFile> {
+    let file = |name: &str, content| MirrorFile { path: format!("{folder}/{name}"), content };
+    let stored =
+        work.files.iter().map(|stored| file(&safe_filename::path(&stored.name), Content::Stored(stored.clone())));
+    let mut files: Vec<MirrorFile> = stored.collect();
+    if !work.text.is_empty() {
+        let is_taken = work.files.iter().any(|file| file.name.eq_ignore_ascii_case("answer.txt"));
+        let name = if is_taken { "answer.text.txt" } else { "answer.txt" };
+        files.push(file(name, Content::Bytes(work.text.clone().into_bytes())));
+    }
+    files
+}
+
+/// Saves the assignment's starter files. Returns true if they contain enough code in `language` to pass to JPlag.
+async fn save_starter(
+    assignment: &AssignmentRef,
+    found: &v1::Assignment,
+    folder: &Path,
+    language: &str,
+    session: &Session,
+) -> Result<bool> {
+    if found.attachments.is_empty() {
+        return Ok(false);
+    }
+    let saved = starter::begin(folder, assignment, found, ForceArg { force: true }, session).await?;
+    let attachments = saved.downloads.into_iter().map(|wanted| wanted.path);
+    let paths = attachments.chain(saved.unpacked.iter().map(|file| folder.join(&file.name)));
+    let mut lines = 0;
+    for path in paths.filter(|path| language_of(&path.to_string_lossy()) == Some(language)) {
+        let bytes = std::fs::read(&path).map_err(|error| Error::io(&path, error))?;
+        lines += lines_of_code(&String::from_utf8_lossy(&bytes));
+    }
+    Ok(lines >= MIN_STARTER_LINES)
+}
+
+/// Counts the lines that are neither empty nor a comment.
+fn lines_of_code(text: &str) -> usize {
+    let is_code = |line: &&str| !line.is_empty() && !["#", "//", "/*", "*"].iter().any(|mark| line.starts_with(mark));
+    text.lines().map(str::trim).filter(is_code).count()
+}
+
+/// Returns the most common language among `paths`, based on their extensions.
+fn most_common_language<'a>(paths: impl Iterator<Item = &'a str>) -> &'static str {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for language in paths.filter_map(language_of) {
+        *counts.entry(language).or_default() += 1;
+    }
+    counts.into_iter().max_by_key(|(_, count)| *count).map_or(FALLBACK_LANGUAGE, |(language, _)| language)
+}
+
+fn language_of(path: &str) -> Option<&'static str> {
+    let (_, extension) = path.rsplit_once('.')?;
+    let extension = extension.to_lowercase();
+    LANGUAGES.iter().find(|(_, extensions)| extensions.contains(&&*extension)).map(|(language, _)| *language)
+}
+
+/// Returns JPlag's arguments for the exported folder.
+fn jplag_arguments(dir: &Path, language: &str, has_starter: bool, earlier: &[String]) -> Vec<String> {
+    let path = |name: &str| dir.join(name).display().to_string();
+    // Without `--overwrite`, JPlag keeps an existing result and writes `similar(1).jplag`.
+    let mut arguments = Vec::from(["--mode", "run", "--overwrite", "--language", language].map(str::to_owned));
+    if has_starter {
+        arguments.extend(["--base-code".into(), path(STARTER)]);
+    }
+    for folder in earlier {
+        arguments.extend(["--old".into(), path(folder)]);
+    }
+    arguments.extend(["--result-file".into(), path("similar"), path(SUBMISSIONS)]);
+    arguments
+}
+
+/// Builds the shell command that runs JPlag.
+pub fn shell_command(arguments: &[String]) -> String {
+    let words = arguments
+        .iter()
+        .map(|it| if it.starts_with("--") && !it.contains('/') { it.clone() } else { quoted(Path::new(it)) });
+    format!("java -jar jplag.jar {}", words.collect::<Vec<_>>().join(" "))
+}
+
+/// Quotes a path for the shell, if necessary.
+fn quoted(path: &Path) -> String {
+    let path = path.display().to_string();
+    let is_plain =
+        path.chars().all(|c| c.is_ascii_alphanumeric() || "/._-+~@".contains(c)) && !path.starts_with(['-', '~']);
+    if is_plain { path } else { format!("'{}'", path.replace('\'', r"'\''")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn command_includes_only_exported_folders() {
+        assert_eq!(
+            shell_command(&jplag_arguments(Path::new("hw1"), "python3", true, &["earlier/cs101-f25_hw1".into()])),
+            "java -jar jplag.jar --mode run --overwrite --language python3 --base-code hw1/starter \
+             --old hw1/earlier/cs101-f25_hw1 --result-file hw1/similar hw1/submissions"
+        );
+        assert_eq!(quoted(Path::new("it's here")), r"'it'\''s here'");
+        assert!(!jplag_arguments(Path::new("hw1"), FALLBACK_LANGUAGE, false, &[]).contains(&"--base-code".to_owned()));
+    }
+
+    #[test]
+    fn picks_most_common_language() {
+        assert_eq!(most_common_language(["a/x.py", "a/y.PY", "b/x.java", "b/data.csv"].into_iter()), "python3");
+        assert_eq!(most_common_language(["a/essay.md"].into_iter()), FALLBACK_LANGUAGE);
+    }
+
+    #[test]
+    fn comments_are_not_counted_as_lines_of_code() {
+        assert_eq!(lines_of_code("# Days\n\ndef days(minutes):\n    # yours\n    return 0\n"), 2);
+    }
+
+    #[test]
+    fn text_answer_is_exported_as_file() {
+        let stored = |name: &str| v1::FileRef { name: name.into(), ..v1::FileRef::default() };
+        let work = v1::Submission {
+            files: vec![stored("../src/a.c"), stored("Answer.txt")],
+            text: "words".into(),
+            ..v1::Submission::default()
+        };
+        let paths: Vec<String> = submission_files(&work, "submissions/ada").into_iter().map(|file| file.path).collect();
+        assert_eq!(paths, ["src/a.c", "Answer.txt", "answer.text.txt"].map(|name| format!("submissions/ada/{name}")));
+    }
+}

@@ -1,0 +1,14 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
+
+/// Key bindings for the list of similar submissions.
+pub const SIMILAR_SCOPE: Scope = Scope { name: "similar", title: "Similar submissions", groups: &[&LIST] };
+
+/// Opens a case about two similar submissions. A case is a private thread for the staff.
+pub const OPEN_CASE: Action =
+    Action::new("case", &["a"], "add case", "Create a private thread about this pair for the staff.").in_bar();
+const PASSAGES: Group = Group { name: "passages", title: "Similar passages", actions: &[OPEN_CASE] };
+/// Key bindings for the screen that shows the passages that two submissions have in common.
+pub const PASSAGES_SCOPE: Scope =
+    Scope { name: "passages", title: "Similar passages", groups: &[&PASSAGES, &READER_MOVES] };

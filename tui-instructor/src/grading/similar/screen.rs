@@ -1,0 +1,310 @@
+//! The screens for finding similar submissions with JPlag, a plagiarism detector: a form that starts the comparison, a
+//! list of similar pairs, and a side-by-side view of one pair.
+
+use std::collections::HashSet;
+use std::path::PathBuf;
+
+use crossterm::event::MouseEvent;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+use super::keys::{OPEN_CASE, PASSAGES_SCOPE, SIMILAR_SCOPE};
+use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::grading::similar::{
+    CompareOptions, Comparison, LineRange, ListedPair, PairDetails, Passage, case_request, describe_range, percent,
+};
+use crate::legacy::form::{FieldError, FormAction, FormScreen};
+use crate::legacy::import::one_path;
+use crate::ui::fields::{Choice, choice, chosen, split_names};
+
+const STEPS: [Choice<bool>; 2] = [("new", "compare the current work", true), ("last", "show the last result", false)];
+/// The width of a line number and the space after it.
+const NUMBER_WIDTH: usize = 5;
+
+/// Builds the form that starts a comparison.
+pub fn form(hw: &AssignmentRef) -> FormScreen {
+    let form = Form::new([
+        Field::paths("jar", "JPlag").hint("its jar file, 6.2 or newer; empty: you run it yourself"),
+        Field::text("with", "Earlier terms").hint(format!("such as {}-f25/{}", hw.course, hw.assignment)),
+        Field::paths("dir", "Folder").required().value(&format!("similar-{}-{}", hw.course, hw.assignment)),
+        choice("step", "Do", &STEPS, true),
+    ]);
+    let assignment = hw.clone();
+    FormScreen::new(format!("Compare the work of {}", hw.assignment), "the comparison", form, move |form| {
+        let earlier = |name: &String| {
+            name.parse::<AssignmentRef>().map_err(|_| FieldError {
+                field: "with",
+                message: format!("{name} is not a course and an assignment, such as cs101/hw1."),
+            })
+        };
+        Ok(FormAction::Compare(CompareOptions {
+            assignment: assignment.clone(),
+            dir: one_path(form, "dir")?,
+            with: split_names(&form.text("with")).iter().map(earlier).collect::<Result<_, _>>()?,
+            jar: if form.paths("jar").is_empty() { None } else { Some(one_path(form, "jar")?) },
+            export: chosen(form, "step", &STEPS),
+        }))
+    })
+    .file_fields(&["jar", "dir"])
+    .note("JPlag (github.com/jplag/JPlag) runs on this computer. Delete the folder when you are done.")
+}
+
+/// Lists the pairs of similar submissions.
+pub struct SimilarScreen {
+    options: CompareOptions,
+    /// The command line that the user can run to compare the exported submissions with JPlag.
+    command: Option<String>,
+    is_comparing: bool,
+    list: List<ListedPair, Comparison>,
+}
+
+impl SimilarScreen {
+    /// Creates the screen. The comparison starts when it opens.
+    pub fn new(options: CompareOptions) -> Self {
+        let columns = vec![
+            Column::new("first", Width::Fill(1), |row: &ListedPair, _| Line::raw(text::clean(&row.labels[0]))),
+            Column::new("second", Width::Fill(1), |row: &ListedPair, _| Line::raw(text::clean(&row.labels[1]))),
+            Column::new("similar", Width::Fixed(7), |row: &ListedPair, _| Line::raw(percent(row.pair.average))).right(),
+            Column::new("of one", Width::Fixed(7), |row: &ListedPair, _| Line::raw(percent(row.pair.highest)))
+                .right()
+                .sorted_by(|a, b| b.pair.highest.total_cmp(&a.pair.highest)),
+        ];
+        let empty = "JPlag found no similar passages. It finds none in very short files, even if they are the same.";
+        let table = Table::new(columns, |row: &ListedPair| row.number.to_string(), empty);
+        let list = List::with_rows(table, "the comparison", |it: &Comparison| it.pairs.clone().unwrap_or_default());
+        Self { options, command: None, is_comparing: false, list }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.is_comparing = true;
+        self.list.ask(cx, Effect::Read(Read::Comparison(self.options.clone())));
+    }
+}
+
+impl Screen<Instructor> for SimilarScreen {
+    fn scope(&self) -> &'static Scope {
+        &SIMILAR_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "similar".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            OPEN if self.list.selected().is_none() => Some("No pair is selected.".into()),
+            REFRESH if self.is_comparing => Some("The comparison is still running.".into()),
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match (*action, self.list.selected()) {
+            (OPEN, Some(row)) => cx.push(PassagesScreen {
+                result: self.options.result(),
+                hw: self.options.assignment.clone(),
+                number: row.number,
+                details: LiveQuery::default(),
+                scroll: Scroll::default(),
+            }),
+            (REFRESH, _) => self.load(cx),
+            _ => return self.list.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.list)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.list)
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
+        let Message::Comparison(result) = message else { return };
+        self.is_comparing = false;
+        if let Some(comparison) = self.list.finish(request, result) {
+            // Export the submissions only once. Later refreshes just reread the comparison's result.
+            self.options.export = false;
+            self.command = comparison.command.clone().or_else(|| self.command.take());
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &format!("Similar submissions of {}", self.options.assignment.assignment), true);
+        let (theme, dir) = (canvas.ctx.theme, text::clean(&self.options.dir.display().to_string()));
+        let paragraph = |words: &str, style: Style| text::wrapped(words, inner.width, style);
+        let lines: Vec<Line<'static>> = match (self.list.value().map(|it| it.pairs.is_some()), &self.command) {
+            (None, _) if self.is_comparing && self.options.export => {
+                paragraph("Saving and comparing the work. This can take minutes.", theme.info).collect()
+            }
+            (None, _) => return self.list.view(inner, canvas),
+            (Some(true), _) => {
+                let below = canvas.header(inner, paragraph("Similar work isn't always copied. Read both.", theme.dim));
+                return self.list.view(below, canvas);
+            }
+            (Some(false), None) => paragraph(&format!("{dir} has no result yet."), theme.dim).collect(),
+            (Some(false), Some(command)) => paragraph(&format!("Saved the work in {dir}. Now run:"), theme.text)
+                .chain(paragraph(&text::clean(command), theme.accent))
+                .chain(paragraph("Then press ctrl-r to list the result.", theme.text))
+                .collect(),
+        };
+        let below = canvas.header(inner, lines);
+        if self.list.value().is_some() {
+            self.list.view_status(below, canvas);
+        }
+    }
+}
+
+/// Shows the similar passages of two submissions side by side.
+struct PassagesScreen {
+    result: PathBuf,
+    hw: AssignmentRef,
+    number: u32,
+    details: LiveQuery<PairDetails>,
+    scroll: Scroll,
+}
+
+impl PassagesScreen {
+    fn case_form(&self, details: &PairDetails) -> FormScreen {
+        let form = Form::new([Field::body("note", "Note").required().hint("what you saw in the passages")]);
+        let (hw, course, details) = (self.hw.clone(), self.hw.course.clone(), details.clone());
+        FormScreen::new(format!("Case about {}", details.people.join(" and ")), "the case", form, move |form| {
+            Ok(Change::CreateThread(case_request(&hw, &details, &form.text("note"))).into())
+        })
+        .note("Only staff who see both students can read it. It lists where the passages are.")
+        .on_success(move |made, cx| {
+            if let Made::CreateThread(response) = made {
+                let number = response.thread.as_ref().map_or(0, |thread| thread.number);
+                cx.toast(Tone::Good, format!("Opened the case as thread {course}/{number}."));
+            }
+        })
+    }
+}
+
+/// Cuts a line of code into rows of at most `width` columns. Unlike wrapping at words, this keeps the indentation.
+fn split_code(line: &str, width: usize) -> Vec<String> {
+    let (mut rows, mut used) = (vec![String::new()], 0);
+    for c in text::clean(line).chars() {
+        let cells = text::width(c.encode_utf8(&mut [0; 4]));
+        if used + cells > width && used > 0 {
+            rows.push(String::new());
+            used = 0;
+        }
+        used += cells;
+        rows.last_mut().expect("`rows` is never empty").push(c);
+    }
+    rows
+}
+
+/// Lays out a similar passage from two submissions side by side, in columns of `width` cells each. Highlights the lines
+/// that appear on both sides.
+fn passage_lines(passage: &Passage, width: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let (theme, code_width) = (ctx.theme, width.saturating_sub(NUMBER_WIDTH).max(1));
+    let [first, second] = &passage.ranges;
+    let texts = |range: &LineRange| range.lines.iter().map(|line| line.trim().to_owned()).collect::<HashSet<_>>();
+    let others = [texts(second), texts(first)];
+    let mut lines =
+        vec![Line::default(), pair_line(passage.ranges.each_ref().map(describe_range), width, theme.accent, ctx)];
+    for index in 0..first.lines.len().max(second.lines.len()) {
+        let sides = [first, second].map(|range| range.lines.get(index).map(|line| split_code(line, code_width)));
+        for row in 0..sides.iter().flatten().map(Vec::len).max().unwrap_or(0) {
+            let mut spans = Vec::new();
+            for (side, range) in passage.ranges.iter().enumerate() {
+                let code = sides[side].as_ref().and_then(|rows| rows.get(row));
+                let number = code.filter(|_| row == 0).map(|_| (range.first_line + index).to_string());
+                let is_shared = range.lines.get(index).is_some_and(|line| others[side].contains(line.trim()));
+                let code = text::pad(code.map_or("", String::as_str), code_width, "");
+                spans.extend((side == 1).then(|| separator(ctx)));
+                spans.push(Span::styled(format!("{:>4} ", number.unwrap_or_default()), theme.dim));
+                spans.push(Span::styled(code, if is_shared { theme.warn } else { theme.text }));
+            }
+            lines.push(Line::from(spans));
+        }
+    }
+    lines
+}
+
+fn pair_line(texts: [String; 2], width: usize, style: Style, ctx: &RenderContext) -> Line<'static> {
+    let [first, second] = texts.map(|it| Span::styled(text::pad(&text::clean(&it), width, ctx.glyphs.ellipsis), style));
+    Line::from(vec![first, separator(ctx), second])
+}
+
+fn separator(ctx: &RenderContext) -> Span<'static> {
+    Span::styled(if ctx.plain { " | " } else { " │ " }, ctx.theme.border)
+}
+
+impl Screen<Instructor> for PassagesScreen {
+    fn scope(&self) -> &'static Scope {
+        &PASSAGES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        format!("pair {}", self.number)
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        (*action == OPEN_CASE && self.details.value().is_none()).then(|| "The passages are not loaded yet.".into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.details.load(cx, Effect::Read(Read::Passages(self.result.clone(), self.hw.clone(), self.number)));
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match (*action, self.details.value()) {
+            (OPEN_CASE, Some(details)) => cx.push(self.case_form(details)),
+            (REFRESH, _) => self.opened(cx),
+            _ => return self.scroll.act(action),
+        }
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
+        self.scroll.mouse(event);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
+        if let Message::Passages(result) = message {
+            self.details.finish(request, result);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let title = self.details.value().map_or_else(
+            || "Similar passages".to_owned(),
+            |it| {
+                format!("{} similar, in {}", percent(it.pair.average), text::count(it.passages.len() as u64, "passage"))
+            },
+        );
+        let inner = canvas.pane(area, &title, true);
+        let Some(area) = placeholders::draw_load_state(self.details.remote(), "the passages", inner, canvas) else {
+            return;
+        };
+        let Some(details) = self.details.value() else { return };
+        // Leave room for the separator and for the scroll markers.
+        let (ctx, width) = (canvas.ctx, usize::from(area.width).saturating_sub(4) / 2);
+        let below = canvas.header(area, [pair_line(details.people.clone(), width, ctx.theme.title, ctx)]);
+        let lines: Vec<Line<'static>> = details.passages.iter().flat_map(|it| passage_lines(it, width, ctx)).collect();
+        self.scroll.view(lines.len(), |at| lines[at].clone(), below, canvas);
+    }
+}

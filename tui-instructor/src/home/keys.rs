@@ -1,0 +1,66 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
+use lectern_tui_kit::shared::{account, calendar, notifications, search};
+
+use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
+
+/// Opens the threads of the selected course.
+pub const THREADS: Action =
+    Action::new("threads", &["t"], "threads", "Go to the threads of the selected course.").in_bar();
+/// Opens the late-work requests of the selected course.
+pub const REQUESTS: Action =
+    Action::new("requests", &["r"], "requests", "Show the late-work requests of the selected course.").in_bar();
+/// Lists the work to grade in all of the user's courses.
+pub const WAITING: Action =
+    Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
+/// Lists all accounts. For administrators only.
+pub const ACCOUNTS: Action = Action::new("accounts", &["A"], "accounts", "Show all accounts (administrators).");
+/// Opens the audit trail of all courses. For administrators only.
+pub const ALL_AUDIT: Action =
+    Action::new("audit", &["U"], "audit", "Show the audit trail of all courses (administrators).");
+/// Lists all courses. For administrators only.
+pub const ALL_COURSES: Action = Action::new("all-courses", &["L"], "all courses", "Show all courses (administrators).");
+/// Creates a course.
+pub const NEW_COURSE: Action = Action::new("new-course", &["a"], "new course", "Create a course.");
+/// Copies the selected course for another term.
+pub const COPY_COURSE: Action = Action::new(
+    "copy-course",
+    &["d"],
+    "copy course …",
+    "Copy the selected course for another term and move its dates. You see the new dates first.",
+);
+/// Signs out on this device.
+pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this device.");
+/// Opens the calendar.
+pub const CALENDAR: Action = Action { keys: &["c", "D"], ..calendar::CALENDAR };
+const HOME: Group = Group {
+    name: "home",
+    title: "Home",
+    actions: &[
+        WAITING,
+        THREADS,
+        REQUESTS,
+        notifications::NOTIFICATIONS,
+        search::SEARCH,
+        CALENDAR,
+        REGRADES,
+        NEW_COURSE,
+        COPY_COURSE,
+        DELETE_COURSE,
+        ALL_COURSES,
+        ACCOUNTS,
+        ALL_AUDIT,
+        account::DECLINE,
+        account::TOKENS,
+        account::CHANGE_PASSWORD,
+        account::TIME_ZONE,
+        SIGN_OUT,
+        NEXT_PANEL,
+    ],
+};
+/// Key bindings for the home screen.
+pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &PANEL_KEYS, &LIST] };
+
+/// Key bindings for the list of work to grade.
+pub const WAITING_SCOPE: Scope = Scope { name: "waiting", title: "To grade", groups: &[&LIST] };

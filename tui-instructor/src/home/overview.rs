@@ -1,0 +1,200 @@
+//! The home screen's panels below the courses: the tasks, the selected course's assignments, and their charts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lectern_proto::v1;
+use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::Line;
+
+use super::tasks::{self, Task};
+use crate::app::effects::{Charts, Effect, Message, Read};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Cx;
+use crate::assignments::assignment;
+use crate::assignments::assignment::screen::due_at_ms;
+
+/// The maximum number of courses whose assignments are loaded.
+const MAX_COURSES: usize = 10;
+
+/// Loads and holds the home screen's tasks, assignments and charts.
+///
+/// Before a deadline, submissions arrive many times a second. To limit the load, each automatic reload starts a
+/// cooldown of a few seconds, during which further reloads wait. Also, only one assignment's charts are requested at a
+/// time.
+pub struct Overview {
+    /// The user's pending tasks in all listed courses.
+    pub tasks: Table<Task>,
+    /// The assignments of the selected course.
+    pub assignments: Table<v1::Assignment>,
+    /// The slug of the course that `assignments` shows.
+    course: String,
+    /// For each course, the query that loads its assignments and counts its pending extension requests. Only the count
+    /// is kept here. The assignments are stored in the model's cache.
+    agendas: BTreeMap<String, LiveQuery<u32>>,
+    charts: BTreeMap<AssignmentRef, Result<Box<Charts>, Failure>>,
+    /// The assignments whose charts were requested since the last reload.
+    fresh_charts: BTreeSet<AssignmentRef>,
+    is_loading_charts: bool,
+    is_cooling_down: bool,
+    /// Whether a reload was requested too soon after the previous one, and is waiting for the cooldown to end.
+    is_stale: bool,
+}
+
+impl Default for Overview {
+    fn default() -> Self {
+        let columns = vec![
+            Column::new("title", Width::Fill(1), assignment::screen::title).min_width(24),
+            Column::new("due", Width::Fixed(14), |it: &v1::Assignment, ctx| {
+                let due = due_at_ms(it).map(|due| assignment::screen::short_distance(due, ctx));
+                Line::styled(due.unwrap_or_default(), ctx.theme.dim)
+            })
+            .right(),
+            Column::new("", Width::Fixed(10), assignment::screen::submitted_bar).drop_order(2),
+            Column::new("submitted", Width::Fixed(9), assignment::screen::submitted).right().drop_order(1),
+        ];
+        Self {
+            tasks: tasks::table(),
+            assignments: Table::new(columns, |it: &v1::Assignment| it.slug.clone(), "No assignments yet."),
+            course: String::new(),
+            agendas: BTreeMap::new(),
+            charts: BTreeMap::new(),
+            fresh_charts: BTreeSet::new(),
+            is_loading_charts: false,
+            is_cooling_down: false,
+            is_stale: false,
+        }
+    }
+}
+
+impl Overview {
+    /// Reloads the assignments and charts, and returns true. If the previous reload was too recent, postpones this one
+    /// until `end_cooldown` and returns false.
+    pub fn reload_soon(&mut self, cx: &mut Cx<'_>) -> bool {
+        self.is_stale = self.is_cooling_down;
+        if !self.is_cooling_down {
+            self.is_cooling_down = true;
+            cx.request(Effect::Cooldown);
+            self.reload(cx);
+        }
+        !self.is_stale
+    }
+
+    /// Ends the minimum wait between two reloads. If a reload was postponed during the wait, starts it and returns
+    /// true.
+    pub fn end_cooldown(&mut self, cx: &mut Cx<'_>) -> bool {
+        self.is_cooling_down = false;
+        self.is_stale && self.reload_soon(cx)
+    }
+
+    /// Reloads the assignments now. The next call of `load_charts` reloads the charts.
+    pub fn reload(&mut self, cx: &mut Cx<'_>) {
+        self.fresh_charts.clear();
+        for (course, agenda) in &mut self.agendas {
+            agenda.load(cx, Effect::Read(Read::Agenda(course.clone())));
+        }
+    }
+
+    /// Rebuilds the rows from the model, and loads the assignments of courses that are new in the list.
+    pub fn update(&mut self, courses: &[&v1::HomeCourse], selected: &str, cx: &mut Cx<'_>) {
+        let is_wanted = |index: usize, slug: &str| index < MAX_COURSES || slug == selected;
+        self.agendas.retain(|slug, _| courses.iter().any(|course| course.slug == *slug));
+        let mut all_tasks = Vec::new();
+        for (index, course) in courses.iter().enumerate() {
+            if is_wanted(index, &course.slug) && !self.agendas.contains_key(&course.slug) {
+                let agenda = self.agendas.entry(course.slug.clone()).or_default();
+                agenda.load(cx, Effect::Read(Read::Agenda(course.slug.clone())));
+            }
+            let time_requests = self.agendas.get(&course.slug).and_then(LiveQuery::value).copied().unwrap_or(0);
+            let assignments = cx.model.cache.assignments.get(&course.slug).map(Vec::as_slice);
+            if course.state() != v1::CourseState::Completed {
+                all_tasks.extend(tasks::of_course(course, assignments, time_requests, cx.now_ms));
+            }
+        }
+        // Tasks arrive in several responses, so new tasks may appear above the selected one. If the cursor is in the
+        // first row, keep it there instead of following its task.
+        let first = all_tasks.first().map(Task::key).filter(|_| self.tasks.position() == 0);
+        self.tasks.set_rows(all_tasks);
+        if let Some(key) = first {
+            self.tasks.select_key(&key);
+        }
+        let rows = cx.model.cache.assignments.get(selected);
+        self.assignments.set_empty_message(match rows {
+            Some(_) => "No assignments yet. Open the course, then press a to add one.",
+            None if selected.is_empty() => "",
+            None => "Loading …",
+        });
+        let is_new = self.course != selected || self.assignments.rows().is_empty();
+        self.assignments.set_rows(rows.cloned().unwrap_or_default());
+        selected.clone_into(&mut self.course);
+        if let Some(slug) = current(self.assignments.rows(), cx.now_ms).filter(|_| is_new) {
+            self.assignments.select_key(&slug);
+        }
+    }
+
+    /// Returns the assignment whose charts are shown. If `of_task` is set and the selected task has an assignment,
+    /// returns that one. Otherwise returns the selection in the assignments panel.
+    pub fn charted(&self, of_task: bool) -> Option<&v1::Assignment> {
+        let task = self.tasks.selected().filter(|_| of_task);
+        task.and_then(|task| task.assignment.as_ref()).or_else(|| self.assignments.selected())
+    }
+
+    /// Returns an assignment's charts, or `None` if they aren't loaded yet.
+    pub fn charts(&self, assignment: &v1::Assignment) -> Option<&Result<Box<Charts>, Failure>> {
+        self.charts.get(&assignment::screen::reference(assignment))
+    }
+
+    /// Requests the chart data for the assignment being shown, unless the data is up to date or another request for
+    /// charts is in flight.
+    pub fn load_charts(&mut self, of_task: bool, cx: &mut Cx<'_>) {
+        if let Some(hw) = self.charted(of_task).map(assignment::screen::reference)
+            && !self.is_loading_charts
+            && self.fresh_charts.insert(hw.clone())
+        {
+            self.is_loading_charts = true;
+            cx.request(Effect::Read(Read::Charts(hw)));
+        }
+    }
+
+    /// Handles the response to one of the overview's requests.
+    pub fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Agenda(course, result) => {
+                let Some(agenda) = self.agendas.get_mut(&course) else { return };
+                agenda.finish(request, result.as_ref().map(|it| it.time_requests).map_err(Clone::clone));
+                if agenda.is_stale() {
+                    agenda.load(cx, Effect::Read(Read::Agenda(course.clone())));
+                }
+                if let Ok(loaded) = result {
+                    cx.model.cache.assignments.insert(course, loaded.assignments);
+                }
+            }
+            Message::Charts(hw, result) => {
+                self.is_loading_charts = false;
+                // If a reload fails, keep the old charts, which are more useful than an error. The title line already
+                // tells the user when the server is down.
+                if result.is_ok() || !matches!(self.charts.get(&hw), Some(Ok(_))) {
+                    self.charts.insert(hw, result);
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Returns the slug of the most relevant assignment. In order of priority, prefers an assignment that:
+///
+/// 1. is published,
+/// 2. has submissions or grades,
+/// 3. has automatic tests and isn't due yet,
+/// 4. is due closest to now.
+fn current(assignments: &[v1::Assignment], now_ms: i64) -> Option<String> {
+    let rank = |it: &&v1::Assignment| {
+        let counts = it.counts.unwrap_or_default();
+        let distance = due_at_ms(it).map_or(u64::MAX, |due| due.abs_diff(now_ms));
+        let is_being_tested = it.has_checker && due_at_ms(it).is_some_and(|due| due > now_ms);
+        (!assignment::screen::is_published(it), counts.submitted + counts.graded == 0, !is_being_tested, distance)
+    };
+    assignments.iter().min_by_key(rank).map(|it| it.slug.clone())
+}

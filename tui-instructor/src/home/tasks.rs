@@ -1,0 +1,129 @@
+//! The home screen's list of the user's pending tasks, across all courses.
+
+use lectern_proto::v1;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::{Line, Span};
+
+use crate::app::course_screen::{CourseScreen, Section};
+use crate::app::program::Cx;
+use crate::deadlines::extensions::requests::TimeRequests;
+use crate::grading::marking::queue::QueueScreen;
+use crate::grading::regrades::screen::Regrades;
+use crate::legacy::listing::screen_of;
+
+/// The user is reminded to publish an assignment if it is due within this time.
+const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
+/// Short labels are padded to this width, so that the titles after them line up.
+const LABEL_WIDTH: usize = 11;
+
+/// Something that the user needs to do, such as grading work or deciding requests.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Task {
+    /// The course's slug.
+    pub course: String,
+    /// The assignment that the task is about, if any.
+    pub assignment: Option<v1::Assignment>,
+    kind: Kind,
+    count: u32,
+}
+
+/// The kinds of tasks, in display order. Students' requests and questions come first, because someone awaits a reply.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    Extensions,
+    LateWork,
+    Threads,
+    Regrades,
+    Grade,
+    Post,
+    Publish,
+}
+
+impl Task {
+    fn label(&self) -> String {
+        match self.kind {
+            Kind::Extensions => text::count(self.count, "extension request"),
+            Kind::LateWork => text::count(self.count, "late-work request"),
+            Kind::Threads => text::count(self.count, "open thread"),
+            Kind::Regrades => text::count(self.count, "regrade"),
+            Kind::Grade => format!("{} to grade", self.count),
+            Kind::Post => format!("{} to post", self.count),
+            Kind::Publish => "not published".into(),
+        }
+    }
+
+    /// Returns the key that identifies the task in its table.
+    pub fn key(&self) -> String {
+        format!("{}/{}/{:?}", self.course, self.assignment.as_ref().map_or("", |it| &it.slug), self.kind)
+    }
+
+    /// Opens the screen where the user can do the task, such as the grading queue.
+    pub fn open(&self, cx: &mut Cx<'_>) {
+        let course = &self.course;
+        match (self.kind, self.assignment.clone()) {
+            (Kind::Extensions, _) => cx.push(screen_of(TimeRequests::new(course))),
+            (Kind::LateWork, _) => cx.push(CourseScreen::new(course, Section::Requests)),
+            (Kind::Threads, _) => cx.push(CourseScreen::open_threads(course)),
+            (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),
+            (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
+            (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment)),
+            _ => cx.push(CourseScreen::new(course, Section::Assignments)),
+        }
+    }
+}
+
+/// Returns a course's tasks. Until the course's assignments are loaded, all of its ungraded work is combined into a
+/// single task.
+pub fn of_course(
+    course: &v1::HomeCourse,
+    assignments: Option<&[v1::Assignment]>,
+    time_requests: u32,
+    now_ms: i64,
+) -> Vec<Task> {
+    let mut tasks = Vec::new();
+    let mut add = |kind: Kind, count: u32, assignment: Option<&v1::Assignment>| {
+        if count > 0 {
+            tasks.push(Task { course: course.slug.clone(), assignment: assignment.cloned(), kind, count });
+        }
+    };
+    add(Kind::Extensions, time_requests, None);
+    add(Kind::LateWork, course.pending_extension_requests, None);
+    add(Kind::Threads, course.open_threads, None);
+    add(Kind::Regrades, course.my_regrades, None);
+    add(Kind::Grade, if assignments.is_none() { course.needs_grading } else { 0 }, None);
+    for assignment in assignments.unwrap_or_default() {
+        let Some(settings) = &assignment.settings else { continue };
+        let counts = assignment.counts.unwrap_or_default();
+        let due_in_ms = settings.due_at_ms.map(|due| due - now_ms);
+        if !settings.published {
+            let is_near = due_in_ms.is_some_and(|ms| (0..=PUBLISH_WITHIN_MS).contains(&ms));
+            add(Kind::Publish, u32::from(is_near), Some(assignment));
+        } else if counts.needs_grading > 0 {
+            add(Kind::Grade, counts.needs_grading, Some(assignment));
+        } else if due_in_ms.is_none_or(|ms| ms < 0) {
+            add(Kind::Post, counts.graded.saturating_sub(counts.posted), Some(assignment));
+        }
+    }
+    tasks.sort_by_key(|task| task.kind);
+    tasks
+}
+
+/// Creates the empty table of tasks.
+pub fn table() -> Table<Task> {
+    let line = |task: &Task, ctx: &RenderContext| {
+        let style = if task.kind < Kind::Grade { ctx.theme.warn } else { ctx.theme.accent };
+        let mut spans = match task.assignment.as_ref().and_then(|it| it.settings.as_ref()) {
+            Some(settings) => vec![
+                Span::styled(format!("{:<LABEL_WIDTH$}  ", task.label()), style),
+                Span::raw(text::clean(&settings.title)),
+            ],
+            None => vec![Span::styled(task.label(), style)],
+        };
+        spans.push(Span::styled(format!(" in {}", task.course), ctx.theme.dim));
+        Line::from(spans)
+    };
+    let columns = vec![Column::new("task", Width::Fill(1), line)];
+    Table::new(columns, Task::key, "Nothing needs your attention.")
+}

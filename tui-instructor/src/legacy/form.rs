@@ -1,0 +1,451 @@
+//! A generic screen for a form that makes one change, such as editing a role, module, account or assignment. The user's
+//! input is kept until the server has accepted the change.
+
+use std::path::{Path, PathBuf};
+
+use jiff::tz::TimeZone;
+use lectern_client::Progress;
+use lectern_tui_kit::action::{Action, BACK, Scope};
+use lectern_tui_kit::mutation::Mutation;
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::theme::ThemeName;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::preview::{Preview, beside, content_width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::{files, text};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::import::PreviewScreen;
+use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Read};
+use crate::app::model::Model;
+use crate::app::program::{Cx, Instructor};
+use crate::grading::similar::CompareOptions;
+use crate::grading::similar::screen::SimilarScreen;
+use crate::ui::keys::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE, SAVE_FORM};
+use crate::ui::pick::{PickScreen, Picked};
+use crate::ui::table_file::Export;
+
+pub use crate::ui::form::FieldError;
+
+/// Converts the form's input into the action to perform.
+type BuildFn = Box<dyn Fn(&Form) -> Result<FormAction, FieldError>>;
+/// Runs after a successful change, typically to show a toast or open the next screen.
+type SuccessFn = Box<dyn Fn(&Made, &mut Cx<'_>)>;
+/// Rebuilds the form from a response that holds the latest version of the edited item. The function also receives the
+/// form's current input. If the form creates a new item, that input is the only way to identify the item.
+type RebuildFn = Box<dyn Fn(&Message, &Form, &Model) -> Option<FormScreen>>;
+
+/// Returns the question to ask before saving this input, if it looks like a mistake.
+type DoubtFn = Box<dyn Fn(&Form) -> Option<Confirm>>;
+/// Renders the input as students will see it, at the given width.
+type PreviewFn = Box<dyn Fn(&Form, u16, &RenderContext) -> Vec<Line<'static>>>;
+
+/// The width that a form keeps beside its preview, so that labels fit beside their fields.
+const WIDTH_BESIDE_PREVIEW: u16 = 76;
+
+/// The action performed when a form is sent.
+#[derive(Clone, Debug, PartialEq)]
+pub enum FormAction {
+    /// Sends a change to the server.
+    Change(Box<Change>),
+    /// Previews an import without applying it.
+    Preview(ImportFiles),
+    /// Opens the screen that compares submissions.
+    Compare(CompareOptions),
+    /// Writes a local file.
+    Write {
+        /// The path of the file to create.
+        path: PathBuf,
+        /// The contents of the file.
+        bytes: Vec<u8>,
+    },
+}
+
+impl From<Change> for FormAction {
+    fn from(change: Change) -> Self {
+        Self::Change(Box::new(change))
+    }
+}
+
+/// Shows a form, validates and sends its input, and handles errors and edit conflicts.
+pub struct FormScreen {
+    title: String,
+    unsaved_label: &'static str,
+    form: Form,
+    zone: TimeZone,
+    build: BuildFn,
+    on_success: SuccessFn,
+    on_conflict: Option<(Read, RebuildFn)>,
+    /// The request that fetches the item's latest version after a conflict. Responses to other requests don't rebuild
+    /// the form.
+    reload_request: Option<RequestId>,
+    /// After a conflict, tells the user that someone else changed the item and how to proceed.
+    conflict_notice: Option<String>,
+    sending: Mutation<FormAction>,
+    progress: Option<Progress>,
+    notes: Vec<String>,
+    warning: Option<String>,
+    /// The names of the fields that hold file paths. The file picker can fill them in.
+    file_fields: &'static [&'static str],
+    picked: Picked,
+    doubt: DoubtFn,
+    preview: Option<PreviewFn>,
+    has_dates: bool,
+}
+
+impl FormScreen {
+    /// Creates the screen. `unsaved_label` is a phrase such as `the new module`. The warning about unsaved changes uses
+    /// this phrase to refer to the form's input.
+    pub fn new(
+        title: impl Into<String>,
+        unsaved_label: &'static str,
+        form: Form,
+        build: impl Fn(&Form) -> Result<FormAction, FieldError> + 'static,
+    ) -> Self {
+        Self {
+            title: title.into(),
+            unsaved_label,
+            form,
+            zone: TimeZone::UTC,
+            build: Box::new(build),
+            on_success: Box::new(|_, _| {}),
+            on_conflict: None,
+            reload_request: None,
+            conflict_notice: None,
+            sending: Mutation::default(),
+            progress: None,
+            notes: Vec::new(),
+            warning: None,
+            file_fields: &[],
+            picked: Picked::default(),
+            doubt: Box::new(|_| None),
+            preview: None,
+            has_dates: false,
+        }
+    }
+
+    /// Marks the named fields as file paths, which enables the file picker.
+    #[must_use]
+    pub fn file_fields(mut self, file_fields: &'static [&'static str]) -> Self {
+        self.file_fields = file_fields;
+        self
+    }
+
+    /// Opens the file picker for the focused field. If that field isn't a file field, the picker opens for the first
+    /// file field instead.
+    fn open_file_picker(&mut self, cx: &mut Cx<'_>) {
+        let focused = self.form.focused();
+        let Some(field) = self.file_fields.iter().find(|field| **field == focused).or_else(|| self.file_fields.first())
+        else {
+            return;
+        };
+        self.form.focus(field);
+        let typed = self.form.paths(field).pop();
+        let start = typed.and_then(|path| path.parent().map(ToOwned::to_owned)).unwrap_or_default();
+        let start = if start.as_os_str().is_empty() { PathBuf::from(".") } else { start };
+        cx.push(PickScreen::new(&start, Picked::clone(&self.picked)));
+    }
+
+    /// Sets the time zone of the form's dates. If this machine doesn't know the zone, the form uses UTC and says so in
+    /// a note.
+    #[must_use]
+    pub fn zone(mut self, zone: TimeZone) -> Self {
+        if zone.is_unknown() {
+            return self.note("Dates are in UTC, because this computer does not know the course's time zone.");
+        }
+        self.zone = zone;
+        self.has_dates = true;
+        self
+    }
+
+    /// Asks before saving if `doubt` returns a question.
+    #[must_use]
+    pub fn confirm_if(mut self, doubt: impl Fn(&Form) -> Option<Confirm> + 'static) -> Self {
+        self.doubt = Box::new(doubt);
+        self
+    }
+
+    /// Shows the student's view beside the form, if the screen is wide enough.
+    #[must_use]
+    pub fn preview(mut self, preview: impl Fn(&Form, u16, &RenderContext) -> Vec<Line<'static>> + 'static) -> Self {
+        self.preview = Some(Box::new(preview));
+        self
+    }
+
+    /// Adds a note above the fields.
+    #[must_use]
+    pub fn note(mut self, note: impl Into<String>) -> Self {
+        self.notes.push(note.into());
+        self
+    }
+
+    /// Sets a highlighted warning above the fields.
+    #[must_use]
+    pub fn warning(mut self, warning: Option<String>) -> Self {
+        self.warning = warning;
+        self
+    }
+
+    /// Sets the callback to run once the server has accepted the change. The form closes automatically.
+    #[must_use]
+    pub fn on_success(mut self, on_success: impl Fn(&Made, &mut Cx<'_>) + 'static) -> Self {
+        self.on_success = Box::new(on_success);
+        self
+    }
+
+    /// Enables recovery from edit conflicts.
+    ///
+    /// If someone else changed the item first, `read` fetches the changed version and `rebuild` creates a new form from
+    /// that version. The user's edits are copied into the new form, and can then be saved on top of the changed
+    /// version.
+    #[must_use]
+    pub fn on_conflict(
+        mut self,
+        read: Read,
+        rebuild: impl Fn(&Message, &Form, &Model) -> Option<Self> + 'static,
+    ) -> Self {
+        self.on_conflict = Some((read, Box::new(rebuild)));
+        self
+    }
+
+    /// Rebuilds the form from the latest version after a conflict, and carries over the user's edits.
+    fn merge_latest(&mut self, message: &Message, cx: &mut Cx<'_>) {
+        let Some(latest) = self.on_conflict.as_ref().and_then(|(_, rebuild)| rebuild(message, &self.form, cx.model))
+        else {
+            // The latest version couldn't be loaded, so report the original error.
+            return self.sending.failure().into_iter().for_each(|failure| cx.toast(Tone::Bad, failure.sentence()));
+        };
+        let before = std::mem::replace(&mut self.form, latest.form);
+        (self.title, self.notes, self.zone, self.build, self.on_conflict) =
+            (latest.title, latest.notes, latest.zone, latest.build, latest.on_conflict);
+        self.warning = latest.warning;
+        self.doubt = latest.doubt;
+        self.preview = latest.preview;
+        let conflicts = self.form.merge_edits(&before).join(", ");
+        let notice = if conflicts.is_empty() {
+            "Others changed this. The form now has their changes and yours. Press ctrl-s to save.".into()
+        } else {
+            format!("Others also changed {conflicts}. Press ctrl-s to replace their change with yours.")
+        };
+        cx.toast(Tone::Bad, &*notice);
+        self.conflict_notice = Some(notice);
+    }
+
+    fn send(&mut self, cx: &mut Cx<'_>) {
+        if self.sending.is_under_way() {
+            return;
+        }
+        let mut render_ctx = RenderContext::new(ThemeName::Mono, true);
+        render_ctx.zone = self.zone.clone();
+        render_ctx.now_ms = cx.now_ms;
+        if self.form.check(&render_ctx).is_err() {
+            return;
+        }
+        match (self.doubt)(&self.form) {
+            Some(question) => _ = cx.confirm(question),
+            None => self.send_checked(cx),
+        }
+    }
+
+    fn send_checked(&mut self, cx: &mut Cx<'_>) {
+        let form_action = match (self.build)(&self.form) {
+            Ok(form_action) => form_action,
+            Err(error) => {
+                self.form.set_error(error.field, &error.message);
+                return;
+            }
+        };
+        let key = self.sending.key(&form_action);
+        let effect = match form_action {
+            FormAction::Change(change) => Effect::Change { key, change: *change },
+            FormAction::Preview(files) => Effect::Read(Read::Preview(files)),
+            FormAction::Compare(options) => {
+                self.form.mark_saved();
+                return cx.replace(SimilarScreen::new(options));
+            }
+            FormAction::Write { path, bytes } => Effect::WriteFile { path, bytes },
+        };
+        // Reset the conflict state. If this save also causes a conflict, the latest version is fetched again.
+        (self.progress, self.conflict_notice, self.reload_request) = (None, None, None);
+        let request = cx.request(effect);
+        self.sending.start(request);
+        self.form.set_busy(true);
+    }
+
+    fn finish_send(&mut self, request: RequestId, result: Result<Option<Made>, Failure>, cx: &mut Cx<'_>) {
+        if let Some(made) = self.sending.finish(request, result) {
+            self.form.mark_saved();
+            cx.pop();
+            if let Some(made) = made {
+                (self.on_success)(&made, cx);
+            }
+        } else if let Some(failure) = self.sending.failure() {
+            self.form.set_busy(false);
+            match &self.on_conflict {
+                // Fetch the latest version first. The conflict is reported once that version arrives.
+                Some((read, _)) if failure.has_reason("STALE_REVISION") => {
+                    self.reload_request = Some(cx.request(Effect::Read(read.clone())));
+                }
+                _ => cx.toast(Tone::Bad, failure.sentence()),
+            }
+        }
+    }
+}
+
+impl Screen<Instructor> for FormScreen {
+    fn scope(&self) -> &'static Scope {
+        if self.file_fields.is_empty() { &FORM_SCOPE } else { &FILE_FORM_SCOPE }
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        // Lowercase only the first character, because the rest may contain a name.
+        let mut chars = self.title.chars();
+        chars.next().into_iter().flat_map(char::to_lowercase).chain(chars).collect()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        (*action == SAVE_FORM && self.sending.is_under_way()).then(|| "Saving …".into())
+    }
+
+    fn opened(&mut self, _cx: &mut Cx<'_>) {}
+
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        let paths: Vec<String> = self.picked.take().iter().map(|path| quote_path(path)).collect();
+        if !paths.is_empty() {
+            let field = self.form.focused().to_owned();
+            self.form.set(&field, &paths.join(" "));
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            PICK_FILE => self.open_file_picker(cx),
+            SAVE_FORM => self.send(cx),
+            BACK => return false,
+            _ => return self.form.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.form)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.form)
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        if outcome == Outcome::Chosen {
+            self.try_act(&SAVE_FORM, cx);
+        }
+        if let Some(copied) = self.form.take_copied() {
+            cx.kit(KitWork::Copy(copied));
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Changed(result) => self.finish_send(request, result.map(|made| Some(*made)), cx),
+            Message::Written(result) => {
+                let path = result.as_ref().ok().map(|path| path.display().to_string());
+                self.finish_send(request, result.map(|_| None), cx);
+                if let Some(path) = path {
+                    let notice = format!("Saved as {path}; only you can read it.");
+                    match &self.warning {
+                        Some(warning) => cx.toast(Tone::Plain, format!("{notice} {warning}")),
+                        None => cx.toast(Tone::Good, notice),
+                    }
+                }
+            }
+            Message::Preview(Ok(preview)) => {
+                self.form.mark_saved();
+                cx.replace(PreviewScreen::new(preview));
+            }
+            Message::Preview(Err(failure)) => self.finish_send(request, Err(failure), cx),
+            Message::Progress(progress) if self.sending.is_under_way() => self.progress = Some(progress),
+            other if self.reload_request == Some(request) => self.merge_latest(&other, cx),
+            _ => {}
+        }
+    }
+
+    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_>) {
+        self.send_checked(cx);
+    }
+
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        self.form.is_dirty().then(|| self.sending.unsaved(self.unsaved_label))
+    }
+
+    fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
+        self.form.wakes_at()
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = match (&self.preview, beside(area, WIDTH_BESIDE_PREVIEW, canvas.ctx)) {
+            (Some(preview), (left, Some(right))) if left.width >= WIDTH_BESIDE_PREVIEW => {
+                let lines = preview(&self.form, content_width(right), canvas.ctx);
+                Preview { title: crate::assignments::rehearsal::page::TITLE.into(), lines }.view(right, canvas);
+                left
+            }
+            _ => area,
+        };
+        let inner = canvas.pane(area, &text::clean(&self.title), true);
+        let theme = canvas.ctx.theme;
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        for note in &self.notes {
+            lines.extend(text::wrapped(&text::clean_body(note), inner.width, theme.dim));
+        }
+        let [ours, theirs] = [&self.zone, &canvas.ctx.zone].map(|zone| text::zone_name(canvas.ctx.now_ms, zone));
+        if self.has_dates && ours != theirs {
+            let note = format!("Dates here are in the course's time, {ours}. Lists show yours, {theirs}.");
+            lines.extend(text::wrapped(&note, inner.width, theme.dim));
+        }
+        if let Some(warning) = &self.warning {
+            lines.extend(text::wrapped(&text::clean_body(warning), inner.width, theme.warn));
+        }
+        if self.sending.is_under_way() {
+            let status = match self.progress {
+                Some(progress) if progress.bytes_total > 0 => format!(
+                    "Uploading: {} of {} ({} %)",
+                    text::size(progress.bytes_done),
+                    text::size(progress.bytes_total),
+                    progress.bytes_done * 100 / progress.bytes_total
+                ),
+                _ => "Saving".into(),
+            };
+            lines.push(Line::styled(status, theme.info));
+        } else if let Some(failure) = self.sending.failure() {
+            let status = match &self.conflict_notice {
+                Some(notice) => format!("Failed. {notice}"),
+                None => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
+            };
+            lines.extend(text::wrapped(&text::clean_body(&status), inner.width, theme.bad));
+        }
+        let form_area = canvas.header(inner, lines);
+        // Show the form's dates in the course's time zone rather than the user's.
+        let ctx = RenderContext { zone: self.zone.clone(), ..canvas.ctx.clone() };
+        let mut form_canvas = Canvas::new(canvas.buf, &ctx);
+        self.form.view(form_area, &mut form_canvas, true);
+        canvas.cursor = form_canvas.cursor;
+    }
+}
+
+/// Quotes or escapes a path so that a path field parses it as a single path.
+fn quote_path(path: &Path) -> String {
+    lectern_platform::shell::quote(lectern_platform::System::CURRENT, &path.to_string_lossy())
+}
+
+/// Builds a form that asks for a file name and writes a table to that local file, as CSV or as a workbook.
+pub fn save_as(title: &str, suggestion: &str, kind: Export, csv: Vec<u8>) -> FormScreen {
+    let field = Field::text("path", "File").value(suggestion).required().hint("A new .csv or .xlsx file.");
+    FormScreen::new(title, "this", Form::new([field]), move |form| {
+        let path = files::expand_tilde(form.text("path").as_ref());
+        let bytes =
+            kind.encode(&csv, &path).map_err(|error| FieldError { field: "path", message: error.to_string() })?;
+        Ok(FormAction::Write { path, bytes })
+    })
+}

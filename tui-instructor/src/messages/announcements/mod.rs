@@ -1,0 +1,4 @@
+//! Announcements to a course.
+
+pub mod args;
+pub mod command;

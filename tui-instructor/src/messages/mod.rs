@@ -1,0 +1,4 @@
+//! Threads and announcements.
+
+pub mod announcements;
+pub mod threads;

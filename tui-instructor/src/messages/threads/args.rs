@@ -1,0 +1,48 @@
+//! Arguments of the `thread` subcommands, which read, answer and moderate students' questions.
+
+use clap::Subcommand;
+use lectern_cli::messages::{published, threads, tutor};
+use lectern_session::args::NumberedArg;
+
+use crate::app::cli::ReasonArg;
+
+/// The `thread` subcommands.
+#[derive(Subcommand, Debug)]
+pub enum ThreadCommand {
+    /// The thread subcommands that students also have.
+    #[command(flatten)]
+    Talk(threads::ThreadCommand),
+    /// The subcommands that let the staff endorse answers.
+    #[command(flatten)]
+    Endorse(tutor::EndorseCommand),
+    /// Publish a question and its answer to the course and the tutor.
+    ///
+    /// The tutor shows the answer to students who ask the same question. The new thread is posted under your name, and
+    /// doesn't mention the student who first asked.
+    Publish(published::PublishArgs),
+    /// Hide a message, such as a posted solution.
+    ///
+    /// Only its author and the staff can still read it.
+    Hide {
+        /// The thread, such as `cs101/12`.
+        thread: NumberedArg,
+        /// The message's number in the thread.
+        message: u32,
+        /// Show a hidden message again.
+        #[arg(long)]
+        withdraw: bool,
+        /// The reason, for the audit trail.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
+    /// Make a public thread permanently private.
+    ///
+    /// Only the student who asked and the staff can still see it.
+    MakePrivate {
+        /// The thread, such as `cs101/12`.
+        thread: NumberedArg,
+        /// The reason, for the audit trail.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
+}

@@ -1,0 +1,4 @@
+//! Reading, answering and moderating a course's threads.
+
+pub mod args;
+pub mod command;

@@ -1,0 +1,155 @@
+//! The list of join codes. A new code is shown above the list until the user leaves the screen.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lectern_proto::v1;
+use lectern_text::zone;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::keys::{JOIN_CODES_SCOPE, REVOKE_CODE};
+use super::{Create, JoinCodes, revoke, uses};
+use crate::app::{Cx, Instructor, Job, Rows};
+use crate::ui::fields::{check_number, number};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::keys::{ADD, COPY_CODE};
+
+/// Returns the screen that lists the join codes of the course with this slug.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned(), new_code: Rc::default() })
+}
+
+struct List {
+    course: String,
+    /// Set by the form.
+    new_code: Rc<RefCell<Option<NewCode>>>,
+}
+
+struct NewCode {
+    text: String,
+    is_copied: bool,
+}
+
+impl Listing<Instructor> for List {
+    type Row = v1::JoinCode;
+    type Query = JoinCodes;
+
+    const ROW_ACTIONS: &[Action] = &[REVOKE_CODE];
+    const NO_SELECTION_MESSAGE: &str = "No active code is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        &JOIN_CODES_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let empty = "No join codes yet. Press a to add one.";
+        let table = Table::new(columns(), |code: &v1::JoinCode| code.number.to_string(), empty);
+        LiveTable::new(JoinCodes::of(&self.course), table, "the join codes")
+    }
+
+    fn title(&self) -> String {
+        "join codes".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        format!("Join codes of {}", self.course)
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected(), &mut *self.new_code.borrow_mut()) {
+            (ADD, ..) => cx.push(form(&self.course, Rc::clone(&self.new_code))),
+            (REVOKE_CODE, Some(code), _) => {
+                let question = Confirm {
+                    question: format!("Revoke join code {} of {}?", code.number, self.course),
+                    consequence: "Students who joined with it stay enrolled.".into(),
+                    yes: "revoke".into(),
+                };
+                cx.start(Job::save(revoke(&self.course, code.number)).confirm(question).saying("Code revoked."));
+            }
+            (COPY_CODE, _, Some(code)) => {
+                cx.kit(KitWork::Copy(code.text.clone()));
+                code.is_copied = true;
+                cx.toast(Tone::Plain, "Code copied.");
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
+        match *action {
+            REVOKE_CODE if rows.selected().is_some_and(|code| !code.works) => Some(Self::NO_SELECTION_MESSAGE.into()),
+            COPY_CODE if self.new_code.borrow().is_none() => {
+                Some("A code can be copied only right after it is created.".into())
+            }
+            _ => None,
+        }
+    }
+
+    fn unsaved(&self) -> Option<Unsaved> {
+        let warning = || Unsaved::Typed("the new code, which is shown only once".into());
+        self.new_code.borrow().as_ref().is_some_and(|code| !code.is_copied).then(warning)
+    }
+
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        let mut lines = Vec::new();
+        if let Some(code) = &*self.new_code.borrow() {
+            lines.push(Line::styled(code.text.clone(), theme.accent));
+            let hint = "Share this code. Students join with J on their first screen, or with: lectern-student course join CODE. It is not shown again.";
+            lines.extend(text::wrapped(hint, area.width, theme.dim));
+        }
+        let below = canvas.header(area, lines);
+        rows.view(below, canvas);
+    }
+}
+
+fn form(course: &str, new_code: Rc<RefCell<Option<NewCode>>>) -> FormScreen {
+    let form = Form::new([
+        Field::text("section", "Section").hint("the section to join; empty: the default section"),
+        Field::date("until", "Expires").required().hint("such as +14d or Oct 1"),
+        Field::text("uses", "Maximum uses").value("0").hint("0: unlimited").check(check_number),
+        Field::text("label", "Label").hint("such as: first lecture"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new("New join code", "the new code", form, move |form| {
+        let until = form.date("until").ok_or_else(|| FieldError { field: "until", message: "Write a date.".into() })?;
+        let request = v1::CreateJoinCodeRequest {
+            course: course.clone(),
+            section: form.text("section"),
+            label: form.text("label"),
+            expires_at_ms: until,
+            max_uses: number(form, "uses"),
+        };
+        let new_code = Rc::clone(&new_code);
+        Ok(Job::change(Create(request), move |created, _| {
+            new_code.replace(Some(NewCode { text: created.response.code, is_copied: false }));
+        }))
+    })
+    .zone(zone::current())
+    .note("Anyone with the code can enrol as a student. You see the code only once.")
+}
+
+fn columns() -> Vec<Column<v1::JoinCode>> {
+    type Row = v1::JoinCode;
+    let state = |code: &Row, ctx: &RenderContext| {
+        if code.works { Line::styled("works", ctx.theme.good) } else { Line::styled("over", ctx.theme.dim) }
+    };
+    vec![
+        Column::new("#", Width::Fixed(4), |code: &Row, _| Line::raw(code.number.to_string())).right(),
+        Column::new("label", Width::Fill(1), |code: &Row, _| Line::raw(code.label.clone())).min_width(16),
+        Column::new("section", Width::Fixed(12), |code: &Row, _| Line::raw(code.section.clone())).drop_order(2),
+        Column::new("joined", Width::Fixed(10), |code: &Row, _| Line::raw(uses(code))).right(),
+        Column::new("state", Width::Fixed(6), state),
+        Column::new("until", Width::Fixed(18), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms))).drop_order(1),
+    ]
+}

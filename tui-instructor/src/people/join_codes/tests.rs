@@ -1,0 +1,41 @@
+use lectern_client::CreatedSecret;
+use lectern_proto::v1;
+use lectern_tui_kit::remote::Failure;
+
+use super::{Create, JoinCodes, revoke};
+use crate::tests::fake::data::join_codes;
+use crate::tests::fake::{Call, Fake};
+use crate::tests::{keys, start_and_press};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &JoinCodes| fake.if_busy(join_codes));
+    call.change(|_: &Create| CreatedSecret {
+        response: v1::CreateJoinCodeResponse { join_code: join_codes().pop(), code: "7KQM-X2PA-94TV".into() },
+        revoked: Vec::new(),
+    });
+    call.accept::<v1::RevokeJoinCodeRequest>();
+}
+
+#[test]
+fn revoking_asks_first_and_reloads_the_list() {
+    let (mut program, mut fake) = start_and_press("enter 2 J x");
+    assert_eq!(program.sent::<v1::RevokeJoinCodeRequest>(), []);
+    keys(&mut program, &mut fake, "y");
+    assert_eq!(program.sent::<v1::RevokeJoinCodeRequest>(), [revoke("cs101", join_codes()[0].number)]);
+    assert_eq!(program.sent::<JoinCodes>().len(), 2);
+    program.assert_shows("Code revoked.");
+}
+
+#[test]
+fn change_keeps_its_key_only_while_its_outcome_is_unknown() {
+    let (mut program, _) = start_and_press("enter 2 J");
+    let mut key_of_try = |transient| {
+        program.keys("x y");
+        let key = program.pending().last().unwrap().key().to_owned();
+        program.answer_change::<v1::RevokeJoinCodeRequest>(Err(Failure { transient, ..Failure::local("no") }));
+        key
+    };
+    let [lost, refused, next] = [true, false, false].map(&mut key_of_try);
+    assert_eq!(lost, refused);
+    assert_ne!(refused, next);
+}

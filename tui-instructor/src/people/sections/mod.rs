@@ -1,0 +1,4 @@
+//! A course's sections.
+
+pub mod args;
+pub mod command;

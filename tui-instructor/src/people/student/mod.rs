@@ -1,0 +1,204 @@
+//! Gathers everything about one student in a course, for `roster show` and the student's page.
+
+pub mod keys;
+pub mod screen;
+
+use lectern_cli::deadlines::late_rule::{balances, balances_json};
+use lectern_cli::grading::course_grade::current_grade;
+use lectern_cli::json;
+use lectern_items::format_span;
+use lectern_proto::v1;
+use lectern_session::{Result, Session, pages};
+use lectern_text as text;
+use serde_json::{Value, json};
+
+use super::roster::command::section_of;
+use super::roster::latecomers::Deadlines;
+
+/// The reason recorded in the audit trail when a student is excused from work that was due before they joined.
+pub const LATE_JOINER_REASON: &str = "joined after it was due";
+
+/// One student's enrolment, grades, allowances and discussion threads in a course.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct StudentReport {
+    /// The student's enrolment.
+    pub enrollment: v1::Enrollment,
+    /// The course grade, including scores that aren't posted yet.
+    pub total: v1::CourseTotal,
+    /// The published assignments, in the order of the student's due dates.
+    pub work: Vec<StudentWork>,
+    /// What the student has left of the late days and other allowances.
+    pub allowances: Vec<v1::AllowanceBalance>,
+    /// The threads that the student started.
+    pub threads: Vec<v1::Thread>,
+    /// When the meetings took place for which the student has no score.
+    pub deadlines: Deadlines,
+}
+
+/// A student's state in one assignment.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct StudentWork {
+    /// The assignment.
+    pub column: v1::GradebookColumn,
+    /// The submission and its grade.
+    pub cell: v1::GradebookCell,
+    /// The due date, the extension and the late days spent.
+    pub dates: v1::StudentDates,
+}
+
+impl StudentReport {
+    /// Builds a report from a `GetStudent` response. Leaves `allowances` and `threads` empty, since they need separate
+    /// calls.
+    pub fn new(response: v1::GetStudentResponse) -> Self {
+        let mut book = response.gradebook.unwrap_or_default();
+        let row = book.rows.pop().unwrap_or_default();
+        let parts = book.columns.into_iter().zip(row.cells).zip(response.dates);
+        let mut work: Vec<StudentWork> =
+            parts.map(|((column, cell), dates)| StudentWork { column, cell, dates }).collect();
+        work.sort_by_key(|work| work.dates.due_at_ms.unwrap_or(i64::MAX));
+        let enrollment = response.enrollment.unwrap_or_default();
+        Self { enrollment, total: row.total.unwrap_or_default(), work, ..Self::default() }
+    }
+
+    /// Returns two lists of short phrases about the student. The first has their username, id, section and email
+    /// address. The second has their grade, allowances and extra quiz time.
+    pub fn facts(&self) -> [Vec<String>; 2] {
+        let member = &self.enrollment;
+        let username = member.person.clone().unwrap_or_default().username;
+        let id = if member.sis_user_id.is_empty() { String::new() } else { format!("id {}", member.sis_user_id) };
+        let identity = [username, id, section_of(member), member.email.clone()];
+        let standing = [
+            self.total.current.map(|_| format!("Current grade {} with hidden scores", current_grade(&self.total))),
+            Some(balances(&self.allowances)).filter(|left| !left.is_empty()).map(|left| format!("{left} left")),
+            (member.extra_time_percent > 0).then(|| format!("{} % extra time in quizzes", member.extra_time_percent)),
+        ];
+        [identity.into_iter().filter(|fact| !fact.is_empty()).collect(), standing.into_iter().flatten().collect()]
+    }
+
+    /// Returns the work that was due before the student joined, and is neither submitted, graded nor excused.
+    pub fn missed_before_joining(&self) -> Vec<&StudentWork> {
+        let is_missed = |work: &&StudentWork| {
+            let cell = &work.cell;
+            (cell.away
+                || work.dates.due_at_ms.is_some_and(|due| due < self.enrollment.created_at_ms)
+                || self.deadlines.met_before(&work.column.slug, &self.enrollment))
+                && cell.attempts == 0
+                && cell.score.is_none()
+                && !cell.excused
+        };
+        self.work.iter().filter(is_missed).collect()
+    }
+}
+
+impl StudentWork {
+    /// Returns a short status label, such as `missing` or `to grade`.
+    pub fn status(&self) -> &'static str {
+        match &self.cell {
+            cell if cell.not_assigned => "not assigned",
+            cell if cell.excused => "excused",
+            cell if cell.hidden => "anonymous",
+            cell if cell.needs_grading => "to grade",
+            cell if cell.missing => "missing",
+            cell if cell.late => "late",
+            cell if cell.score.is_some() => "graded",
+            cell if cell.attempts > 0 => "submitted",
+            _ => "",
+        }
+    }
+
+    /// Returns the score and its maximum, such as `7.5/10`, or an empty string if there is no score.
+    pub fn score(&self) -> String {
+        let possible = text::points(self.column.points_possible);
+        self.cell.score.map(|score| format!("{}/{possible}", text::points(score))).unwrap_or_default()
+    }
+
+    /// Returns notes to show next to the score, such as `extension, 2 late days, not posted`.
+    pub fn notes(&self) -> String {
+        let extension = self.dates.extension.unwrap_or_default();
+        let has_own_dates = extension.due.or(extension.lock).or(extension.unlock).is_some();
+        let notes = [
+            has_own_dates.then(|| "extension".to_owned()),
+            (extension.extra_attempts > 0)
+                .then(|| text::count(extension.extra_attempts, "more attempt", "more attempts")),
+            (extension.extra_seconds > 0).then(|| format!("{} more", format_span(extension.extra_seconds))),
+            (self.dates.late_days > 0).then(|| text::count(self.dates.late_days, "late day", "late days")),
+            (self.cell.score.is_some() && !self.cell.posted).then(|| "not posted".to_owned()),
+            self.cell.dropped.then(|| "dropped".to_owned()),
+        ];
+        notes.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// Returns the state of a thread in one word.
+pub fn thread_state(thread: &v1::Thread) -> &'static str {
+    match thread.state() {
+        v1::ThreadState::Open => "open",
+        v1::ThreadState::Answered => "answered",
+        v1::ThreadState::Resolved | v1::ThreadState::Unspecified => "resolved",
+    }
+}
+
+/// Reads a student's report. `user` is a username or id.
+pub async fn fetch(course: &str, user: &str, session: &Session) -> Result<StudentReport> {
+    let request = v1::GetStudentRequest { course: course.into(), user: user.into() };
+    let mut report = StudentReport::new(
+        session.call(request).await.map_err(crate::assignments::assignment::activity::explain_old_server)?,
+    );
+    let user_id = report.enrollment.person.clone().unwrap_or_default().user_id;
+    let request = v1::ListAllowancesRequest { course: course.into(), user: user_id.clone(), ..Default::default() };
+    report.allowances = session.call(request).await?.students.pop().unwrap_or_default().allowances;
+    let undated =
+        report.work.iter().filter(|it| it.dates.due_at_ms.is_none() && it.cell.score.is_none() && !it.cell.excused);
+    let undated: Vec<String> = undated.map(|work| work.column.slug.clone()).collect();
+    if !undated.is_empty() {
+        report.deadlines = Deadlines::fetch(course, |slug| undated.iter().any(|it| it == slug), session).await?;
+    }
+    let request = |page_token| v1::ListThreadsRequest {
+        course: course.to_owned(),
+        page_size: 500,
+        page_token,
+        ..Default::default()
+    };
+    report.threads = pages::all(session, request).await?;
+    report.threads.retain(|thread| thread.author.as_ref().is_some_and(|author| author.user_id == user_id));
+    Ok(report)
+}
+
+/// Runs `roster show`.
+pub async fn show(course: &str, user: &str, session: &Session) -> Result<()> {
+    let report = fetch(course, user, session).await?;
+    let value = json!({
+        "enrollment": json::enrollment(&report.enrollment),
+        "total": json::total(Some(&report.total)),
+        "allowances": balances_json(&report.allowances),
+        "work": report.work.iter().map(work_json).collect::<Vec<_>>(),
+        "threads": report.threads.iter().map(json::thread).collect::<Vec<_>>(),
+    });
+    session.show(value, || {
+        let name = report.enrollment.person.clone().unwrap_or_default().name;
+        let [identity, standing] = report.facts().map(|facts| facts.join(", "));
+        let work = report.work.iter().map(|work| {
+            let due = text::optional_time(work.dates.due_at_ms);
+            vec![work.column.slug.clone(), due, work.status().into(), work.score(), work.notes()]
+        });
+        let work = text::table(&["assignment", "due", "state", "score", "notes"], work, "No assignments yet.");
+        let threads = report.threads.iter().map(|thread| {
+            vec![format!("{course}/{}", thread.number), thread.title.clone(), thread_state(thread).into()]
+        });
+        let threads = text::table(&["thread", "title", "state"], threads, "No questions.");
+        let heading = format!("{name} ({identity})\n{standing}");
+        format!("{}\n\n{work}\n\n{threads}", heading.trim_end())
+    })
+}
+
+fn work_json(work: &StudentWork) -> Value {
+    let (cell, extension) = (&work.cell, work.dates.extension.unwrap_or_default());
+    json!({
+        "assignment": work.column.slug, "title": work.column.title, "due_at": json::time(work.dates.due_at_ms),
+        "score": json::score(cell.score), "points_possible": json::score(Some(work.column.points_possible)),
+        "posted": cell.posted, "late": cell.late, "missing": cell.missing, "excused": cell.excused,
+        "needs_grading": cell.needs_grading, "hidden": cell.hidden, "late_days": work.dates.late_days,
+        "has_extension": work.dates.extension.is_some(), "extra_attempts": extension.extra_attempts,
+        "extra_seconds": extension.extra_seconds,
+    })
+}

@@ -1,0 +1,263 @@
+//! One student's page: grades, extensions, late days and questions.
+
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+
+use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
+use crate::app::effects::{Effect, Message, Read};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::batch;
+use crate::deadlines::extensions::screen::ExtensionLoader;
+use crate::grading::marking::screen::GradingScreen;
+use crate::people::student::{LATE_JOINER_REASON, StudentReport, StudentWork, thread_state};
+use crate::results::formulas::course_grade::CourseGradeScreen;
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
+use crate::ui::{charts, labels};
+
+/// The minimum width for showing the student's questions beside their work instead of below it.
+const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
+
+/// Shows one student's grades and questions in a course. The user can grade work, grant extensions and excuse the
+/// student from assignments.
+pub struct StudentScreen {
+    course: String,
+    student: v1::PersonRef,
+    work: List<StudentWork, Box<StudentReport>>,
+    threads: Table<v1::Thread>,
+    is_on_threads: bool,
+    extension_loader: ExtensionLoader,
+}
+
+impl StudentScreen {
+    /// Creates the page of a student in the course with the given slug.
+    pub fn new(course: &str, student: &v1::PersonRef) -> Self {
+        let table = Table::new(work_columns(), |work: &StudentWork| work.column.slug.clone(), "No assignments yet.");
+        Self {
+            course: course.to_owned(),
+            student: student.clone(),
+            work: List::<StudentWork, Box<StudentReport>>::with_rows(table, "the student", |report| {
+                report.work.clone()
+            }),
+            threads: Table::new(thread_columns(), |thread: &v1::Thread| thread.number.to_string(), "No questions."),
+            is_on_threads: false,
+            extension_loader: ExtensionLoader::default(),
+        }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.work.ask(cx, Effect::Read(Read::Student(self.course.clone(), self.student.username.clone())));
+    }
+
+    fn hw(&self, assignment: String) -> AssignmentRef {
+        AssignmentRef { course: self.course.clone(), assignment }
+    }
+
+    fn selected_slugs(&self) -> Vec<String> {
+        self.work.table().targets().iter().map(|work| work.column.slug.clone()).collect()
+    }
+
+    fn missed_slugs(&self) -> Vec<String> {
+        let missed = self.work.value().map(|report| report.missed_before_joining()).unwrap_or_default();
+        missed.iter().map(|work| work.column.slug.clone()).collect()
+    }
+
+    fn open(&self, cx: &mut Cx<'_>) {
+        if self.is_on_threads {
+            let course_id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
+            if let Some(thread) = self.threads.selected() {
+                cx.push(ThreadScreen::new(thread.clone(), course_id, Role::Staff));
+            }
+        } else if let Some(StudentWork { column, .. }) = self.work.selected() {
+            let hw = self.hw(column.slug.clone());
+            cx.push(GradingScreen::new(hw, column.points_possible, vec![self.student.clone()], 0));
+        }
+    }
+
+    fn extend(&mut self, cx: &mut Cx<'_>) {
+        let mut slugs = self.selected_slugs();
+        if slugs.len() > 1 {
+            cx.push(batch::more_time(&self.course, slugs, vec![self.student.clone()]));
+        } else if let Some(hw) = slugs.pop().map(|slug| self.hw(slug)) {
+            self.extension_loader.load(hw, self.student.clone(), cx);
+        }
+    }
+
+    fn excuse(&self, slugs: Vec<String>, reason: &str, cx: &mut Cx<'_>) {
+        cx.push(batch::excuse(&self.course, slugs, std::slice::from_ref(&self.student), reason));
+    }
+
+    fn header_lines(&self, report: &StudentReport, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let [identity, standing] = report.facts();
+        let name = Span::styled(labels::name(Some(&self.student)), ctx.theme.title);
+        let identity = identity.iter().map(|fact| Span::styled(text::clean(fact), ctx.theme.dim));
+        let mut lines = ctx.facts([name].into_iter().chain(identity), width);
+        lines.extend(ctx.facts(standing.iter().map(|fact| Span::raw(text::clean(fact))), width));
+        lines
+    }
+}
+
+impl Screen<Instructor> for StudentScreen {
+    fn scope(&self) -> &'static Scope {
+        &STUDENT_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.student.username.clone()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        let work = self.work.selected().filter(|_| !self.is_on_threads);
+        let reason = match *action {
+            OPEN if self.is_on_threads => return self.threads.selected().is_none().then(|| "No questions.".into()),
+            OPEN | OVERRIDE | EXCUSE | SELECT_ROW if work.is_none() => "No assignment is selected.",
+            OPEN if work.is_some_and(|work| work.cell.hidden) => "This is graded anonymously.",
+            EXCUSE_LATE_JOINER if self.missed_slugs().is_empty() => "The student missed no work before joining.",
+            EXTRA_TIME if self.work.value().is_none() => "The student is not loaded yet.",
+            _ if panel_index(action).is_some_and(|index| index > 1) => "There is no such panel.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            OPEN => self.open(cx),
+            OVERRIDE => self.extend(cx),
+            EXCUSE => self.excuse(self.selected_slugs(), "", cx),
+            EXCUSE_LATE_JOINER => self.excuse(self.missed_slugs(), LATE_JOINER_REASON, cx),
+            EXTRA_TIME => {
+                if let Some(report) = self.work.value() {
+                    cx.push(batch::extra_time(&self.course, &report.enrollment));
+                }
+            }
+            EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course, &self.student)),
+            SELECT_ROW => self.work.table_mut().toggle_mark(),
+            NEXT_PANEL => self.is_on_threads = !self.is_on_threads,
+            REFRESH => self.load(cx),
+            _ => match panel_index(action) {
+                Some(index) => self.is_on_threads = index == 1,
+                None => return self.part_mut().is_some_and(|part| part.act(action)),
+            },
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        if self.is_on_threads { Some(&self.threads) } else { Some(&self.work) }
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        if self.is_on_threads { Some(&mut self.threads) } else { Some(&mut self.work) }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Student(result) => {
+                if let Some(report) = self.work.finish(request, result) {
+                    self.threads.set_rows(report.threads.clone());
+                }
+                if self.work.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Overrides(result) => self.extension_loader.finish(request, result, cx),
+            _ => {}
+        }
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission, Thread};
+        let kinds = [Assignment, Enrollment, Grade, Grading, Submission, Thread];
+        if concerns(change, cx.model.course_id(&self.course), &kinds) {
+            self.load(cx);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let (Some(area), Some(report)) = (self.work.view_status(area, canvas), self.work.value()) else { return };
+        let below = canvas.header(area, self.header_lines(report, area.width, canvas.ctx));
+        let [work, threads] = if below.height < 10 {
+            if self.is_on_threads { [Rect::ZERO, below] } else { [below, Rect::ZERO] }
+        } else if below.width >= MIN_SIDE_BY_SIDE_WIDTH && !canvas.ctx.plain {
+            Layout::horizontal([Constraint::Fill(2), Constraint::Fill(1)]).areas(below)
+        } else {
+            let rows = u16::try_from(report.threads.len()).unwrap_or(u16::MAX).saturating_add(3);
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(rows.min(below.height / 3).max(4))]).areas(below)
+        };
+        if !work.is_empty() {
+            let title = labels::with_selected("Work", self.work.table().marked().len());
+            let inner = canvas.numbered_pane(work, 1, &title, !self.is_on_threads);
+            self.work.table().view(inner, canvas, !self.is_on_threads);
+        }
+        if !threads.is_empty() {
+            let inner = canvas.numbered_pane(threads, 2, "Questions", self.is_on_threads);
+            self.threads.view(inner, canvas, self.is_on_threads);
+        }
+    }
+}
+
+fn work_columns() -> Vec<Column<StudentWork>> {
+    vec![
+        Column::new("title", Width::Fill(1), |work: &StudentWork, _| Line::raw(work.column.title.clone()))
+            .min_width(16),
+        Column::new("due", Width::Fixed(17), |work: &StudentWork, ctx| {
+            Line::raw(ctx.optional_time(work.dates.due_at_ms))
+        })
+        .drop_order(2)
+        .sorted_by(|a, b| a.dates.due_at_ms.cmp(&b.dates.due_at_ms)),
+        Column::new("state", Width::Fixed(9), |work: &StudentWork, ctx| {
+            let style = match work.status() {
+                "missing" => ctx.theme.bad,
+                "late" => ctx.theme.warn,
+                "to grade" => ctx.theme.accent,
+                _ => ctx.theme.dim,
+            };
+            Line::styled(work.status(), style)
+        })
+        .sorted_by(|a, b| a.status().cmp(b.status())),
+        Column::new("score", Width::Fixed(7), |work: &StudentWork, _| Line::raw(work.score())).right(),
+        Column::new("", Width::Fixed(10), |work: &StudentWork, ctx| match work.cell.score.filter(|_| !ctx.plain) {
+            Some(score) => {
+                Line::from(charts::bar(score, work.column.points_possible, 10, ctx.theme.focus, ctx).to_vec())
+            }
+            None => Line::default(),
+        })
+        .drop_order(3),
+        Column::new("notes", Width::Fill(1), |work: &StudentWork, ctx| Line::styled(work.notes(), ctx.theme.info))
+            .min_width(12)
+            .drop_order(1),
+    ]
+}
+
+fn thread_columns() -> Vec<Column<v1::Thread>> {
+    vec![
+        Column::new("title", Width::Fill(1), |thread: &v1::Thread, _| Line::raw(thread.title.clone())).min_width(24),
+        Column::new("state", Width::Fixed(8), |thread: &v1::Thread, ctx| {
+            let is_open = thread.state() == v1::ThreadState::Open;
+            Line::styled(thread_state(thread), if is_open { ctx.theme.warn } else { ctx.theme.dim })
+        }),
+        Column::new("asked", Width::Fixed(17), |thread: &v1::Thread, ctx| Line::raw(ctx.time(thread.created_at_ms)))
+            .drop_order(1),
+    ]
+}

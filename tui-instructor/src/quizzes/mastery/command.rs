@@ -1,0 +1,47 @@
+//! The `mastery` subcommands, which show how well students know each topic.
+
+use lectern_cli::json;
+use lectern_cli::quizzes::practice;
+use lectern_proto::v1;
+use lectern_session::args::CourseArg;
+use lectern_session::{Result, Session};
+use lectern_text as text;
+use lectern_text::table::{cut, keep, spare};
+use serde_json::{Value, json};
+
+use crate::quizzes::mastery::args::MasteryCommand;
+
+pub async fn run(command: MasteryCommand, session: &Session) -> Result<()> {
+    match command {
+        MasteryCommand::Show { course, user } => practice::show_mastery(&course, &user, session).await,
+        MasteryCommand::Map { course } => map(&course, session).await,
+    }
+}
+
+async fn map(course: &CourseArg, session: &Session) -> Result<()> {
+    let topics = session.call(v1::GetTopicMapRequest { course: course.to_string() }).await?.topics;
+    session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
+        let rows = topics.iter().map(|topic| {
+            let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent} %"));
+            let format_share =
+                |part: u32| if topic.students == 0 { "–".into() } else { format!("{part} of {}", topic.students) };
+            let answers = format!("{} of {}", topic.right, topic.answers);
+            vec![
+                text::clean(&topic.topic),
+                percent,
+                format_share(topic.struggling),
+                format_share(topic.secure),
+                answers,
+            ]
+        });
+        let columns = [cut("topic"), keep("mean"), keep("struggling"), spare("secure"), spare("right answers")];
+        text::table(&columns, rows, "No data yet. It comes from quizzes and practice.")
+    })
+}
+
+fn topic_json(topic: &v1::TopicStanding) -> Value {
+    json!({
+        "topic": topic.topic, "answers": topic.answers, "right": topic.right, "students": topic.students,
+        "struggling": topic.struggling, "secure": topic.secure, "percent": topic.percent,
+    })
+}

@@ -1,0 +1,101 @@
+//! The list of a course's topics, starting with those that students find hardest.
+
+use lectern_proto::v1::{self, TopicStanding};
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::{Line, Span};
+
+use super::keys::TOPICS_SCOPE;
+use crate::app::effects::{Effect, Message, Read};
+use crate::legacy::listing::{Listing, Rows};
+
+/// The width of a topic's bar, in cells.
+const BAR_WIDTH: usize = 12;
+
+/// The list of a course's topics, with the students' results in each.
+pub struct Topics {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Listing for Topics {
+    type Row = TopicStanding;
+    type Value = Vec<TopicStanding>;
+
+    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Quiz];
+    const ROW_ACTIONS: &'static [Action] = &[];
+
+    fn scope(&self) -> &'static Scope {
+        &TOPICS_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let empty = "No data yet. It comes from quizzes and practice.";
+        List::new(Table::new(columns(), |it: &TopicStanding| it.topic.clone(), empty), "the topics")
+    }
+
+    fn title(&self) -> String {
+        "topics".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        "Difficult topics".into()
+    }
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    fn read(&self) -> Effect {
+        Effect::Read(Read::Topics(self.course.clone()))
+    }
+
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
+        if let Message::Topics(topics) = message { Some(topics) } else { None }
+    }
+}
+
+/// Renders a stacked bar for a topic. It shows the proportions of students who are struggling, who have mastered the
+/// topic, and who are in between.
+fn bar(topic: &TopicStanding, ctx: &RenderContext) -> Line<'static> {
+    let students = topic.students as usize;
+    if students == 0 {
+        return Line::styled("not enough data", ctx.theme.dim);
+    }
+    let columns = |part: u32| (part as usize * BAR_WIDTH + students / 2) / students;
+    let (low, high) = (columns(topic.struggling).min(BAR_WIDTH), columns(topic.secure));
+    let high = high.min(BAR_WIDTH - low);
+    let signs = if ctx.plain { ["!", "-", "+"] } else { ["▓", "▒", "█"] };
+    Line::from(vec![
+        Span::styled(signs[0].repeat(low), ctx.theme.bad),
+        Span::styled(signs[1].repeat(BAR_WIDTH - low - high), ctx.theme.dim),
+        Span::styled(signs[2].repeat(high), ctx.theme.good),
+    ])
+}
+
+fn columns() -> Vec<Column<TopicStanding>> {
+    vec![
+        Column::new("topic", Width::Fill(1), |row: &TopicStanding, _| Line::raw(text::clean(&row.topic)))
+            .min_width(12)
+            .sorted_by(|a, b| a.topic.cmp(&b.topic)),
+        Column::new("mean", Width::Fixed(5), |row: &TopicStanding, ctx| match row.percent {
+            Some(percent) => Line::raw(format!("{percent} %")),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
+        })
+        .right(),
+        Column::new("students", Width::Fixed(15), bar).drop_order(2),
+        Column::new("struggling", Width::Fixed(10), |row: &TopicStanding, _| {
+            Line::raw(format!("{} of {}", row.struggling, row.students))
+        })
+        .right(),
+        Column::new("answers", Width::Fixed(10), |row: &TopicStanding, ctx| {
+            Line::styled(format!("{}/{}", row.right, row.answers), ctx.theme.dim)
+        })
+        .right()
+        .drop_order(1),
+    ]
+}

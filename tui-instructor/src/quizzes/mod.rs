@@ -1,0 +1,6 @@
+//! Quizzes, their questions and practice.
+
+pub mod bank;
+pub mod mastery;
+pub mod proctoring;
+pub mod quiz;

@@ -1,0 +1,87 @@
+//! Arguments of the `quiz` subcommands for a running quiz or exam.
+
+use clap::{Args, Subcommand};
+use lectern_session::args::{AssignmentRef, duration};
+
+use crate::app::cli::ReasonArg;
+
+/// The students that a subcommand is for. Exactly one of these options is required.
+#[derive(Args, Debug)]
+#[group(required = true, multiple = false)]
+pub struct ExamineeArgs {
+    /// A student's username; may be given several times.
+    #[arg(long = "student", value_name = "USER", value_delimiter = ',')]
+    pub students: Vec<String>,
+    /// The students of this section.
+    #[arg(long, value_name = "NAME")]
+    pub section: Option<String>,
+    /// All students.
+    #[arg(long)]
+    pub all: bool,
+}
+
+/// The subcommands for a running quiz.
+#[derive(Subcommand, Debug)]
+pub enum ProctorCommand {
+    /// Show who has started, and their time left.
+    Live {
+        /// The quiz, such as `cs101/midterm`.
+        quiz: AssignmentRef,
+        /// Only this section.
+        #[arg(long, value_name = "NAME")]
+        section: Option<String>,
+    },
+    /// Add time to attempts in progress, even beyond the closing date.
+    ///
+    /// For students who haven't started, use `extend set --extra-time`.
+    AddTime {
+        /// The quiz, such as `cs101/midterm`.
+        quiz: AssignmentRef,
+        /// The time to add, such as 10m. A bare number means minutes.
+        #[arg(value_name = "TIME", value_parser = parse_minutes)]
+        seconds: u32,
+        /// Who gets the time.
+        #[command(flatten)]
+        whom: ExamineeArgs,
+        /// The reason, for the audit trail.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
+    /// Let students continue an attempt that has ended, with its questions and answers.
+    ///
+    /// The time starts now. The new score replaces the earlier one, and no attempt is used up.
+    Reopen {
+        /// The quiz, such as `cs101/midterm`.
+        quiz: AssignmentRef,
+        /// Whose latest attempt to reopen.
+        #[command(flatten)]
+        whom: ExamineeArgs,
+        /// The time to continue, such as 20m; by default the time that was left.
+        #[arg(long = "time", value_name = "TIME", value_parser = parse_minutes)]
+        seconds: Option<u32>,
+        /// The reason, for the audit trail.
+        #[command(flatten)]
+        reason: ReasonArg,
+    },
+}
+
+/// Parses a length of time, and returns it in seconds. A bare number means minutes.
+pub fn parse_minutes(text: &str) -> Result<u32, String> {
+    let text = text.trim();
+    let with_unit = if text.bytes().all(|byte| byte.is_ascii_digit()) { format!("{text}m") } else { text.to_owned() };
+    let seconds = duration(&with_unit).ok().and_then(|length| u32::try_from(length.as_secs()).ok());
+    seconds
+        .filter(|seconds| *seconds > 0)
+        .ok_or_else(|| format!("`{text}` is not a length of time; write 90s, 10m or 1h"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::parse_minutes;
+
+    #[test]
+    fn bare_number_means_minutes() {
+        assert_eq!(["10", "90s", "1h"].map(parse_minutes), [Ok(600), Ok(90), Ok(3600)]);
+        assert!(["", "0", "-5", "soon", "99999999999"].map(parse_minutes).iter().all(Result::is_err));
+    }
+}

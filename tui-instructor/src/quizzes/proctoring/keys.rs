@@ -1,0 +1,29 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
+
+use crate::ui::keys::BY_SECTION;
+
+/// Adds time to the selected student's attempt.
+pub const ADD_TIME: Action = Action::new("add-time", &["+"], "add time", "Give the student more time.").in_bar();
+/// Adds time to all attempts in the displayed section, or to everyone's attempts if no section is selected.
+pub const ADD_TIME_FOR_ALL: Action =
+    Action::new("add-time-for-all", &["T"], "time for all", "Give more time to the section shown, or to everyone.")
+        .in_bar();
+/// Reopens the selected student's attempt.
+pub const REOPEN: Action =
+    Action::new("reopen", &["r"], "reopen", "Let the student continue an attempt that has ended.").in_bar();
+/// Reopens all attempts in the displayed section, or everyone's attempts if no section is selected.
+pub const REOPEN_ALL: Action =
+    Action::new("reopen-all", &["R"], "reopen all", "Reopen the attempts of the section shown, or of everyone.");
+/// Writes an announcement, which appears on the screens of running attempts.
+pub const ANNOUNCE_DURING_QUIZ: Action =
+    Action::new("announce", &["a"], "announce", "Create an announcement. Running attempts show it.").in_bar();
+const LIVE_QUIZ_GROUP: Group = Group {
+    name: "live-quiz",
+    title: "A running quiz",
+    actions: &[ANNOUNCE_DURING_QUIZ, ADD_TIME, ADD_TIME_FOR_ALL, REOPEN, REOPEN_ALL],
+};
+/// Key bindings for the live view of a quiz.
+pub const LIVE_QUIZ_SCOPE: Scope =
+    Scope { name: "live-quiz", title: "A running quiz", groups: &[&LIVE_QUIZ_GROUP, &BY_SECTION, &ROWS] };

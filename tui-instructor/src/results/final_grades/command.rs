@@ -1,0 +1,145 @@
+//! Runs the subcommands for the end of term: `gradebook final`, `grade final` and `grade post --all`.
+
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::grading::course_grade::{current_grade, final_grade};
+use lectern_cli::json;
+use lectern_grading::contract;
+use lectern_proto::v1;
+use lectern_session::args::CourseArg;
+use lectern_session::{Result, Session, output};
+use lectern_text::table::{cut, keep, spare};
+use lectern_text::{self as text, format};
+use serde_json::{Value, json};
+
+use crate::results::final_grades::{Report, Student};
+use crate::results::{final_grades, gradebook, policy};
+use crate::rule_change::require_new_server;
+
+/// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
+pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
+    let mut report = final_grades::fetch(&course.to_string(), session).await?;
+    report.students = section.filter(&course.to_string(), std::mem::take(&mut report.students), session).await?;
+    let warnings = report.warnings.iter().map(|it| json!({"kind": it.kind, "message": it.message}));
+    let value = json!({
+        "students": report.students.iter().map(student_json).collect::<Vec<_>>(),
+        "warnings": warnings.collect::<Vec<_>>(),
+        "hidden_grades": report.hidden,
+    });
+    session.show(value, || {
+        let head = [keep("username"), spare("student"), spare("current"), keep("final"), cut("notes")];
+        let rows = report.students.iter().map(|student| {
+            let current = current_grade(&student.total);
+            let (username, name) = (student.person.username.clone(), student.person.name.clone());
+            vec![username, name, current, final_grade(&student.total), student.notes.join("; ")]
+        });
+        let table = text::table(&head, rows, "This course has no students yet.");
+        let warnings = describe_warnings(&report, course).unwrap_or_else(|| "Nothing is unfinished.".into());
+        format!("{}\n\n{warnings}", table.trim_end())
+    })
+}
+
+fn student_json(student: &Student) -> Value {
+    let grade = &student.total.final_level;
+    json!({
+        "student": json::person(Some(&student.person)),
+        "sis_user_id": (!student.sis_user_id.is_empty()).then_some(&student.sis_user_id),
+        "final_score": json::percent(contract::final_percent(&student.total)),
+        "final_grade": (!grade.is_empty()).then_some(grade),
+        "total": json::total(Some(&student.total)),
+        "notes": student.notes,
+    })
+}
+
+/// Formats the end-of-term warnings, one per line. If some grades are unposted, adds the command that posts them.
+fn describe_warnings(report: &Report, course: &CourseArg) -> Option<String> {
+    let summary = report.summary("\n")?;
+    Some(match report.hidden {
+        0 => summary,
+        _ => format!("{summary}\nTo post all hidden grades: grade post {course} --all"),
+    })
+}
+
+/// Waits until the course's grades are up to date.
+pub async fn wait(course: &CourseArg, session: &Session) -> Result<()> {
+    let on_wait = || {
+        if !session.is_json() {
+            output::note("Waiting for grades to be recalculated.");
+        }
+    };
+    final_grades::wait_for_recalculation(&course.to_string(), session, on_wait).await
+}
+
+/// Warns on standard error if the course's grades aren't final yet, for example because some are unposted.
+pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
+    let report = final_grades::fetch(&course.to_string(), session).await?;
+    if let Some(warnings) = describe_warnings(&report, course) {
+        output::note(&format!("{warnings}\nTo see each student's grade: gradebook final {course}"));
+    }
+    Ok(())
+}
+
+/// Posts the hidden grades of all of a course's assignments.
+pub async fn post_all(course: &str, session: &Session) -> Result<()> {
+    let posted = final_grades::post_all(course, session).await?;
+    session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
+}
+
+/// Parses a final grade, such as `87.5` or `I`, into a request. The caller must fill in the student. See
+/// `grade final --help` for the syntax.
+pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFinalGradeRequest, String> {
+    let (typed, request) = (typed.trim(), v1::SetFinalGradeRequest::default());
+    Ok(match typed {
+        "" => return Err("the grade is empty; write a percentage, a label such as I, or `calculated`".into()),
+        _ if is_label => v1::SetFinalGradeRequest { label: typed.into(), ..request },
+        _ if ["computed", "calculated"].iter().any(|word| typed.eq_ignore_ascii_case(word)) => request,
+        _ if typed.contains('=') => {
+            v1::SetFinalGradeRequest { levels: policy::command::parse_levels(typed)?, ..request }
+        }
+        _ if typed.starts_with(char::is_alphabetic) => v1::SetFinalGradeRequest { label: typed.into(), ..request },
+        _ => v1::SetFinalGradeRequest { percent: Some(format::parse_percent(typed)?), ..request },
+    })
+}
+
+/// Sets or removes a student's final grade. Reads the gradebook first, because the request must include the grade's
+/// current revision.
+pub async fn set(course: &CourseArg, request: v1::SetFinalGradeRequest, session: &Session) -> Result<()> {
+    if !request.label.is_empty() || !request.levels.is_empty() {
+        require_new_server("a final grade other than a percentage", session).await?;
+    }
+    let (book, user) = (gradebook::command::fetch_all(course, session).await?, request.user.clone());
+    let is_student = |row: &&v1::GradebookRow| {
+        row.student.as_ref().is_some_and(|it| it.user_id == user || it.username.eq_ignore_ascii_case(&user))
+    };
+    let before = book.rows.iter().find(is_student).and_then(|row| row.total.clone()).unwrap_or_default();
+    let request =
+        v1::SetFinalGradeRequest { course: course.to_string(), base_revision: before.override_revision, ..request };
+    let total = session.call(request).await?.total.unwrap_or_default();
+    session.show(json!({ "total": json::total(Some(&total)) }), || {
+        let grade = final_grade(&total);
+        if contract::is_set_by_hand(&total) {
+            format!("{user}: {grade} (calculated: {}).", format::percent(total.r#final))
+        } else if total.override_levels.is_empty() {
+            format!("{user}: {grade}, as calculated.")
+        } else {
+            format!("{user}: {grade}, by the scheme {}.", policy::command::format_levels(&total.override_levels))
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn final_grade_parses_as_percentage_label_or_scheme() {
+        let parse = |typed, is_label| parse_grade(typed, is_label).map(|it| (it.percent, it.label, it.levels.len()));
+        assert_eq!(parse("87.5 %", false), Ok((Some(8_750), String::new(), 0)));
+        assert_eq!(parse("I", false), Ok((None, "I".into(), 0)));
+        assert_eq!(parse("1.3", true), Ok((None, "1.3".into(), 0)));
+        assert_eq!(parse("P=70 NP=0", false), Ok((None, String::new(), 2)));
+        assert_eq!(parse("computed", false), Ok((None, String::new(), 0)));
+        for typo in ["", "9O", "-1", "P=70"] {
+            assert!(parse(typo, false).is_err(), "{typo}");
+        }
+    }
+}

@@ -1,0 +1,267 @@
+//! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
+
+use lectern_cli::courses::section::InSection;
+use lectern_cli::grading::course_grade::{current_grade, final_grade};
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::{files, text};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::form;
+use super::keys::{EXPORT_FINAL_GRADES, FINAL_GRADES_SCOPE, POST_ALL, SET_FINAL_GRADE, WARNINGS};
+use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Read};
+use crate::app::model::Model;
+use crate::app::program::{Cx, Instructor};
+use crate::legacy::form::{FieldError, FormAction, FormScreen};
+use crate::legacy::import::one_path;
+use crate::legacy::section_filter::SectionFilter;
+use crate::results::final_grades::{Report, Student};
+use crate::ui::detail::DetailScreen;
+use crate::ui::keys::SECTION_FILTER;
+use crate::ui::names;
+use crate::ui::table_file::Export;
+
+const UNFINISHED: &str = "Some grades are not final yet. Press T in the gradebook to see why.";
+
+/// Lists a course's final grades below the warnings about unfinished work.
+pub struct FinalGradesScreen {
+    course: String,
+    list: List<Student, Report>,
+    posting: ConfirmedChange<Change>,
+    exporting: Option<RequestId>,
+    section: SectionFilter,
+}
+
+impl FinalGradesScreen {
+    /// Creates the screen for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        let key = |student: &Student| student.person.username.clone();
+        let table = Table::new(columns(), key, "This course has no students yet.");
+        let list = List::with_rows(table, "the final grades", |report: &Report| {
+            let mut students = report.students.clone();
+            names::disambiguate(students.iter_mut().map(|student| &mut student.person));
+            students
+        });
+        Self {
+            course: course.to_owned(),
+            list,
+            posting: ConfirmedChange::default(),
+            section: SectionFilter::default(),
+            exporting: None,
+        }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_>) {
+        self.list.ask(cx, Effect::Read(Read::EndOfTerm(self.course.clone())));
+    }
+
+    fn hidden_grades(&self) -> u32 {
+        self.list.value().map_or(0, |report| report.hidden)
+    }
+}
+
+/// Opens a form for saving the exported final grades to a file. Shows the error instead if the export failed.
+pub fn save(course: &str, result: Result<(v1::GetFinalGradesResponse, Option<String>), Failure>, cx: &mut Cx<'_>) {
+    match result {
+        Ok((exported, warning)) if exported.others > 0 => {
+            cx.push(missing_ids_form(course, exported.others).warning(warning.map(|_| UNFINISHED.into())));
+        }
+        Ok((exported, warning)) => {
+            let name = format!("final-{course}.csv");
+            cx.push(
+                crate::legacy::form::save_as("Save the final grades", &name, Export::FinalGrades, exported.csv)
+                    .warning(warning),
+            );
+        }
+        Err(failure) if failure.transient => cx.toast(Tone::Bad, failure.sentence()),
+        // A refusal lists students, and ends with what to do. A toast would cut that off.
+        Err(failure) => cx.push(DetailScreen::new("No file for the registrar yet", Vec::new(), failure.sentence())),
+    }
+}
+
+/// Builds the form that exports the final grades although `missing` students have no SIS id.
+fn missing_ids_form(course: &str, missing: u32) -> FormScreen {
+    let fields = Form::new([
+        Field::paths("list", "Ids from").hint("the registrar's list, with user_id and email or login_id"),
+        Field::toggle("without", "Leave out the rest").hint("students who still have no id"),
+        Field::text("path", "Save as")
+            .value(&format!("final-{course}.csv"))
+            .required()
+            .hint("a new .csv or .xlsx file"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new("Save the final grades", "this", fields, move |form| {
+        let list = if form.text("list").is_empty() { None } else { Some(one_path(form, "list")?) };
+        let (without_others, path) = (form.toggle("without"), files::expand_tilde(form.text("path").as_ref()));
+        if list.is_none() && !without_others {
+            return Err(FieldError { field: "list", message: "Name a list, or leave the students out.".into() });
+        }
+        Ok(FormAction::Preview(ImportFiles::Registrar { course: course.clone(), list, without_others, path }))
+    })
+    .file_fields(&["list"])
+    .note(format!(
+        "The registrar's id is missing for {}. The ids go only into this file.",
+        text::count(missing, "student")
+    ))
+}
+
+impl Screen<Instructor> for FinalGradesScreen {
+    fn scope(&self) -> &'static Scope {
+        &FINAL_GRADES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "final grades".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            POST_ALL if self.posting.is_under_way() => Some("The grades are being posted.".into()),
+            POST_ALL if self.hidden_grades() == 0 => Some("No grades are hidden.".into()),
+            OPEN | SET_FINAL_GRADE if self.list.selected().is_none() => Some("No student is selected.".into()),
+            EXPORT_FINAL_GRADES if self.exporting.is_some() => Some("The export is being fetched.".into()),
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            POST_ALL => {
+                let question = Confirm {
+                    question: format!("Post {} in {}?", text::count(self.hidden_grades(), "hidden grade"), self.course),
+                    consequence: "Students see them at once.".into(),
+                    yes: "post all".into(),
+                };
+                self.posting.ask(question, Change::PostAll(self.course.clone()), cx);
+            }
+            OPEN | SET_FINAL_GRADE => {
+                if let Some(student) = self.list.selected() {
+                    let reload = Read::EndOfTerm(self.course.clone());
+                    cx.push(form::form(&self.course, student.person.clone(), &student.total, reload));
+                }
+            }
+            EXPORT_FINAL_GRADES => {
+                self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone()))));
+            }
+            WARNINGS => {
+                if let Some(report) = self.list.value() {
+                    let body = report.summary("\n\n").unwrap_or_else(|| "Nothing is unfinished.".into());
+                    cx.push(DetailScreen::new("Warnings", Vec::new(), body));
+                }
+            }
+            SECTION_FILTER => {
+                self.section.select_next(&self.course, cx);
+                self.list.restrict(self.section.restriction(InSection::is_in));
+            }
+            REFRESH => self.load(cx),
+            _ => return self.list.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.list)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.list)
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.posting.confirmed(request, cx);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if self.section.receive(request, &message, cx) {
+            return self.list.restrict(self.section.restriction(InSection::is_in));
+        }
+        match message {
+            Message::EndOfTerm(result) => {
+                self.list.finish(request, result);
+                if self.list.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Message::Changed(result) => {
+                if let Some(Made::PostAll(posted)) = self.posting.finish(request, result, cx).map(|made| *made) {
+                    cx.toast(if posted.skipped.is_empty() { Tone::Good } else { Tone::Bad }, posted.describe());
+                    self.load(cx);
+                }
+            }
+            Message::FinalGrades(result) if self.exporting == Some(request) => {
+                self.exporting = None;
+                save(&self.course, result, cx);
+            }
+            _ => {}
+        }
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
+        if concerns(change, cx.model.course_id(&self.course), &[Assignment, Enrollment, Grade, Grading, Submission]) {
+            self.load(cx);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &self.section.heading("Final grades, as the registrar gets them"), true);
+        let (Some(content), Some(report)) = (self.list.view_status(inner, canvas), self.list.value()) else { return };
+        let theme = canvas.ctx.theme;
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        // Try wrapping the warnings first. If they then take more than half of the height, cut each to one line.
+        for is_wrapped in [true, false] {
+            lines.clear();
+            for warning in &report.warnings {
+                let message = text::clean(&warning.message);
+                if is_wrapped {
+                    lines.extend(text::wrapped(&message, content.width, theme.warn));
+                } else {
+                    lines.push(Line::styled(message, theme.warn));
+                }
+            }
+            if lines.len() <= usize::from(content.height / 2) {
+                break;
+            }
+        }
+        if lines.is_empty() {
+            lines.push(Line::styled("Nothing is unfinished.", theme.good));
+        }
+        let table = canvas.header(content, lines);
+        self.list.table().view(table, canvas, true);
+    }
+}
+
+fn columns() -> Vec<Column<Student>> {
+    vec![
+        Column::new("student", Width::Fill(2), |it: &Student, ctx| {
+            Line::raw(names::in_column(Some(&it.person), ctx.glyphs.ellipsis))
+        })
+        .min_width(16),
+        Column::new("current", Width::Fixed(13), |it: &Student, ctx| {
+            Line::styled(current_grade(&it.total), ctx.theme.dim)
+        })
+        .drop_order(2),
+        Column::new("final", Width::Fixed(15), |it: &Student, _| Line::raw(final_grade(&it.total))),
+        Column::new("notes", Width::Fill(3), |it: &Student, ctx| Line::styled(it.notes.join("; "), ctx.theme.dim))
+            .drop_order(1),
+    ]
+}

@@ -1,0 +1,254 @@
+//! Builds the end-of-term warnings, for example about ungraded work or undecided regrade requests.
+
+use lectern_cli::grading::course_grade;
+use lectern_grading::{contract, formula};
+use lectern_proto::v1;
+use lectern_text as text;
+
+use super::{Sources, Unfinished, hidden_grades};
+
+/// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
+const MAX_NAMED: usize = 8;
+
+/// A warning about one kind of problem, such as ungraded work.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Warning {
+    /// A stable name for scripts, such as `open_extensions`.
+    pub kind: &'static str,
+    /// A sentence that names the students or assignments.
+    pub message: String,
+}
+
+/// Returns all warnings, the most serious first.
+pub(super) fn all(sources: &Sources<'_>) -> Vec<Warning> {
+    let recalculating = sources.book.recalculating.then(|| Warning {
+        kind: "recalculating",
+        message: "Grades are being recalculated after a change of rules.".into(),
+    });
+    let lists = [
+        (
+            "not_calculable",
+            "The export is blocked, because these grades cannot be calculated",
+            not_calculable(sources.book),
+        ),
+        ("rules", "Check the grading rules", sources.book.rule_warnings.iter().map(|it| text::clean(it)).collect()),
+        ("unmet_excuses", "Excused, but the formulas don't make up for it", students(sources.book, unmet_excuses)),
+        ("corrected", "Corrected by the upgrade to version 0.4", students(sources.book, |row| row.correction.clone())),
+        (
+            "skipped_by_move",
+            "Changed sections, and got neither section's work",
+            students(sources.book, |row| row.skipped_by_move.join(", ")),
+        ),
+        (
+            "away",
+            "Not enrolled at the time, and counted as 0",
+            cells(sources.book, |it| it.away && it.score.is_none() && !it.excused && !it.hidden),
+        ),
+        (
+            "excused_scores",
+            "Excused, so the score doesn't count",
+            cells(sources.book, |it| it.excused && it.score > Some(0)),
+        ),
+        ("open_extensions", "Open extensions", open_extensions(sources)),
+        ("not_graded_or_posted", "Not graded or not posted yet", not_graded_or_posted(sources)),
+        ("not_due", "Not due yet, and counted as 0", not_due(sources)),
+        ("not_counted", "Not counted in the grade", not_counted(sources)),
+        ("frozen", "Frozen above what the rules give", frozen(sources.book)),
+        ("undecided", "Not decided yet", undecided(sources)),
+        (
+            "differs",
+            "Work without a score counts as 0, so the final grade differs from the current one",
+            differences(sources.book),
+        ),
+    ];
+    let lists = lists.into_iter().filter(|(.., items)| !items.is_empty());
+    let lists = lists.map(|(kind, heading, items)| Warning { kind, message: format!("{heading}: {}.", join(&items)) });
+    recalculating.into_iter().chain(lists).collect()
+}
+
+fn join(items: &[String]) -> String {
+    match items.split_at_checked(MAX_NAMED) {
+        Some((named, rest)) if !rest.is_empty() => format!("{} and {} more", named.join(", "), rest.len()),
+        _ => items.join(", "),
+    }
+}
+
+fn username(row: &v1::GradebookRow) -> &str {
+    row.student.as_ref().map_or("", |student| &student.username)
+}
+
+/// Lists the students about whom `detail` has something to say.
+fn students(book: &v1::GetGradebookResponse, detail: impl Fn(&v1::GradebookRow) -> String) -> Vec<String> {
+    let details = book.rows.iter().map(|row| (row, detail(row))).filter(|(_, detail)| !detail.is_empty());
+    details.map(|(row, detail)| format!("{} ({})", username(row), text::clean(&detail))).collect()
+}
+
+/// Lists the students who have matching cells, with those assignments.
+fn cells(book: &v1::GetGradebookResponse, matches: fn(&v1::GradebookCell) -> bool) -> Vec<String> {
+    students(book, |row| {
+        let matching = book.columns.iter().zip(&row.cells).filter(|(_, cell)| matches(cell));
+        matching.map(|(column, _)| &*column.slug).collect::<Vec<_>>().join(", ")
+    })
+}
+
+fn unmet_excuses(row: &v1::GradebookRow) -> String {
+    row.total.as_ref().map(|total| total.unmet_excuses.join(", ")).unwrap_or_default()
+}
+
+fn not_calculable(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let describe = |row: &v1::GradebookRow| {
+        let total = row.total.as_ref().filter(|total| contract::is_not_calculable(total))?;
+        Some(format!("{} ({})", username(row), text::clean(&total.problem)))
+    };
+    book.rows.iter().filter_map(describe).collect()
+}
+
+fn open_extensions(sources: &Sources<'_>) -> Vec<String> {
+    let describe = |row: &v1::GradebookRow| {
+        let extensions: Vec<String> = row.open_extensions.iter().map(|it| sources.describe_extension(it)).collect();
+        format!("{} ({})", username(row), extensions.join(", "))
+    };
+    sources.book.rows.iter().filter(|row| !row.open_extensions.is_empty()).map(describe).collect()
+}
+
+/// Counts the students whose work in a column is in the given state.
+fn count(sources: &Sources<'_>, index: usize, kind: Unfinished) -> usize {
+    sources.book.rows.iter().filter(|row| sources.unfinished(row, index) == Some(kind)).count()
+}
+
+fn not_graded_or_posted(sources: &Sources<'_>) -> Vec<String> {
+    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
+        let count = |kind| count(sources, index, kind);
+        let cells = || sources.book.rows.iter().filter_map(|row| row.cells.get(index));
+        let assignment = sources.assignments.iter().find(|it| it.assignment_id == column.assignment_id);
+        let counts = match assignment.filter(|_| cells().any(|cell| cell.hidden)) {
+            Some(it) => [it.counts.unwrap_or_default().needs_grading as usize, 0, hidden_grades(it) as usize],
+            // If nobody has done the work, the assignment was probably left in the course by mistake. Count missing
+            // work as ungraded, so that the warning mentions the assignment.
+            None if cells().all(|cell| cell.score.is_none() && !cell.needs_grading) => {
+                [0, count(Unfinished::NoGrade) + count(Unfinished::Missing), 0]
+            }
+            None => [Unfinished::ToGrade, Unfinished::NoGrade, Unfinished::Hidden].map(count),
+        };
+        let parts = counts.into_iter().zip(["to grade", "without a grade", "hidden"]).filter(|(count, _)| *count > 0);
+        let parts: Vec<String> = parts.map(|(count, label)| format!("{count} {label}")).collect();
+        (!parts.is_empty()).then(|| format!("{} ({})", column.slug, parts.join(", ")))
+    };
+    sources.book.columns.iter().enumerate().filter_map(describe).collect()
+}
+
+fn not_due(sources: &Sources<'_>) -> Vec<String> {
+    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
+        let rows = sources.book.rows.iter().filter(|row| sources.unfinished(row, index) == Some(Unfinished::NotDue));
+        let usernames: Vec<&str> = rows.map(username).collect();
+        match usernames.len() {
+            0 => None,
+            1..=3 => Some(format!("{} ({})", column.slug, usernames.join(", "))),
+            count => Some(format!("{} ({count} students)", column.slug)),
+        }
+    };
+    let unpublished = sources.assignments.iter().filter(|it| {
+        it.settings.as_ref().is_some_and(|settings| !settings.published) && is_in_formula(sources, &it.slug)
+    });
+    let unpublished = unpublished.map(|it| format!("{} (in a formula, but not published)", it.slug));
+    sources.book.columns.iter().enumerate().filter_map(describe).chain(unpublished).collect()
+}
+
+/// Returns true if any formula in the grading policy refers to the assignment. Checks both the calculated columns and
+/// the result table's conditions.
+fn is_in_formula(sources: &Sources<'_>, slug: &str) -> bool {
+    let (Some(policy), book) = (sources.policy, sources.book) else { return false };
+    let has_work = |group: &v1::AssignmentGroup| book.columns.iter().any(|column| column.group_id == group.group_id);
+    let is_shadowed = policy.columns.iter().any(|column| column.name == slug)
+        || book.groups.iter().any(|group| group.slug == slug && has_work(group));
+    let conditions = policy.results.iter().map(|row| &row.condition);
+    let mut formulas = policy.columns.iter().map(|column| &column.formula).chain(conditions);
+    formulas.any(|it| formula::names_assignment(it, slug, is_shadowed))
+}
+
+/// Returns the slugs of the assignments that don't count towards the course grade because they are in no assignment
+/// group. This only happens in a course with weighted groups.
+pub fn uncounted_slugs(book: &v1::GetGradebookResponse) -> Vec<String> {
+    unweighted(book).filter(|(_, group)| group.is_none()).map(|(column, _)| text::clean(&column.slug)).collect()
+}
+
+/// In a course with weighted assignment groups, returns the assignments that are neither in a weighted group nor used
+/// by a formula. Each is paired with its group, if it has one.
+fn unweighted(
+    book: &v1::GetGradebookResponse,
+) -> impl Iterator<Item = (&v1::GradebookColumn, Option<&v1::AssignmentGroup>)> {
+    let has_weight = |group: &v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
+    let is_weighted =
+        book.groups.iter().filter_map(|group| group.settings.as_ref()).any(|it| it.weight > 0 && !it.bonus);
+    let columns = book.columns.iter().map(|it| (it, book.groups.iter().find(|group| group.group_id == it.group_id)));
+    columns.filter(move |(column, group)| is_weighted && !column.in_formula && !group.is_some_and(has_weight))
+}
+
+fn not_counted(sources: &Sources<'_>) -> Vec<String> {
+    let has_extra_credit = |column: &v1::GradebookColumn| {
+        let index = sources.book.columns.iter().position(|it| it.slug == column.slug);
+        sources.book.rows.iter().filter_map(|row| row.cells.get(index?)).any(|cell| cell.score > Some(0))
+    };
+    let unweighted =
+        unweighted(sources.book).filter(|(column, _)| column.points_possible > 0 || has_extra_credit(column));
+    let unweighted = unweighted.map(|(column, group)| match group {
+        Some(group) => format!("{} (group {} has no weight)", column.slug, group.slug),
+        None => format!("{} (in no group)", column.slug),
+    });
+    let unpublished = sources.assignments.iter().filter(|it| {
+        it.settings.as_ref().is_some_and(|settings| !settings.published)
+            && (it.counts.is_some_and(|counts| counts.graded + counts.needs_grading > 0) || fills_gap(sources.book, it))
+    });
+    unweighted.chain(unpublished.map(|it| format!("{} (not published)", it.slug))).collect()
+}
+
+/// Returns true if the assignment's group is left out of somebody's grade for lack of work.
+fn fills_gap(book: &v1::GetGradebookResponse, assignment: &v1::Assignment) -> bool {
+    let group_id = assignment.settings.as_ref().map_or("", |settings| &settings.group);
+    let group = book.groups.iter().find(|group| group.group_id == group_id).and_then(|group| group.settings.as_ref());
+    let mut totals = book.rows.iter().filter_map(|row| row.total.as_ref());
+    group.is_some_and(|group| totals.any(|total| total.empty_groups.contains(&group.name)))
+}
+
+fn frozen(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let describe = |(index, column): (usize, &v1::GradebookColumn)| {
+        let cells = book.rows.iter().filter_map(|row| row.cells.get(index));
+        let count = cells.filter(|cell| cell.frozen && !cell.excused).count();
+        (count > 0).then(|| format!("{} ({})", column.slug, text::count(count, "grade", "grades")))
+    };
+    book.columns.iter().enumerate().filter_map(describe).collect()
+}
+
+/// Counts the pending regrade, late-work and extension requests. Staff can't decide them once the course is completed.
+fn undecided(sources: &Sources<'_>) -> Vec<String> {
+    let (regrades, late_work) =
+        sources.home.map_or((0, 0), |home| (home.open_regrades, home.pending_extension_requests));
+    let requests = [
+        (regrades as usize, "regrade request", "regrade requests"),
+        (late_work as usize, "late-work request", "late-work requests"),
+        (sources.time_requests, "request for an extension", "requests for an extension"),
+    ];
+    let open = requests.into_iter().filter(|(count, ..)| *count > 0);
+    open.map(|(count, one, many)| text::count(count, one, many)).collect()
+}
+
+/// Lists the students whose final grade, which counts unscored work as 0, differs from their current grade. Compares
+/// letter grades if there are any, and percentages otherwise.
+fn differences(book: &v1::GetGradebookResponse) -> Vec<String> {
+    let describe = |row: &v1::GradebookRow| {
+        let total = row.total.as_ref().filter(|total| total.current.is_some() && !contract::is_set_by_hand(total))?;
+        if contract::is_not_calculable(total) {
+            return None;
+        }
+        let (current, r#final) = if total.final_level.is_empty() || total.current_level.is_empty() {
+            if total.current == total.r#final {
+                return None;
+            }
+            (course_grade::current_grade(total), course_grade::final_grade(total))
+        } else {
+            (text::clean(&total.current_level), text::clean(&total.final_level))
+        };
+        (current != r#final).then(|| format!("{} ({} instead of {current})", username(row), r#final))
+    };
+    book.rows.iter().filter_map(describe).collect()
+}

@@ -1,0 +1,268 @@
+//! Shows and edits a course's grading formulas: the gradebook's calculated columns, and the result table, which maps
+//! conditions such as `total >= 50` to course grades.
+
+use lectern_cli::grading::course_grade::one_line;
+use lectern_grading::formula::{self, templates};
+use lectern_grading::results;
+use lectern_proto::v1;
+use lectern_text::format::parse_points;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
+use crate::app::effects::{Change, Effect, Message, Read};
+use crate::app::model::Model;
+use crate::app::program::Cx;
+use crate::legacy::form::{FieldError, FormScreen};
+use crate::legacy::listing::{Listing, Rows};
+use crate::results::formulas::command::{add_hurdle, parse_rows, rename_column, set_column};
+use crate::ui::fields::{reason, split_names};
+use crate::ui::keys::{ADD, DELETE};
+
+/// Lists a course's calculated columns, followed by the rows of its result table.
+pub struct Formulas {
+    /// The course's short name.
+    pub course: String,
+}
+
+/// A calculated column, or a row of the result table.
+pub struct Rule {
+    /// The row's 1-based position in the result table, or `None` for a calculated column.
+    position: Option<usize>,
+    name: String,
+    formula: String,
+}
+
+fn rules(response: &v1::GetGradingPolicyResponse) -> Vec<Rule> {
+    let policy = response.policy.clone().unwrap_or_default();
+    let columns = policy.columns.into_iter().map(|it| Rule { position: None, name: it.name, formula: it.formula });
+    let rows = policy.results.into_iter().enumerate();
+    columns.chain(rows.map(|(at, it)| Rule { position: Some(at + 1), name: it.label, formula: it.condition })).collect()
+}
+
+impl Listing for Formulas {
+    type Row = Rule;
+    type Value = v1::GetGradingPolicyResponse;
+
+    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
+    const NO_SELECTION_MESSAGE: &'static str = "No formula is selected.";
+    const DELETED_MESSAGE: &'static str = "Column deleted.";
+
+    fn scope(&self) -> &'static Scope {
+        &FORMULAS_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let kind = |rule: &Rule| rule.position.map_or_else(|| "column".into(), |at| format!("result {at}"));
+        let columns = vec![
+            Column::new("kind", Width::Fixed(9), move |rule: &Rule, ctx| Line::styled(kind(rule), ctx.theme.dim)),
+            Column::new("name", Width::Fixed(14), |rule: &Rule, _| Line::raw(text::clean(&rule.name))),
+            Column::new("formula", Width::Fill(1), |rule: &Rule, ctx| match &*rule.formula {
+                "" => Line::styled("otherwise", ctx.theme.dim),
+                formula => Line::raw(one_line(formula)),
+            }),
+        ];
+        let empty = "No formulas yet. Press a to add a column, or r to write a result table.";
+        let table = Table::new(columns, move |rule: &Rule| format!("{} {}", kind(rule), rule.name), empty);
+        List::with_rows(table, "the formulas", rules)
+    }
+
+    fn title(&self) -> String {
+        "formulas".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        "Calculated columns and result table".into()
+    }
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    fn read(&self) -> Effect {
+        Effect::Read(Read::Policy(self.course.clone()))
+    }
+
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
+        if let Message::Policy(_, policy) = message { Some(policy) } else { None }
+    }
+
+    fn form(&self, rule: Option<&Rule>, rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
+        let edit = match rule {
+            None => Edit::Column(None),
+            Some(Rule { position: None, name, .. }) => Edit::Column(Some(name.clone())),
+            Some(_) => Edit::Results,
+        };
+        Some(form(&self.course, rows.value()?, edit))
+    }
+
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+        let (rule, response) = (rows.selected().filter(|_| *action == DELETE)?, rows.value()?);
+        let mut policy = response.policy.clone().unwrap_or_default();
+        policy.columns.retain(|column| column.name != rule.name);
+        let question = Confirm {
+            question: format!("Delete the column {}?", text::clean(&rule.name)),
+            consequence: "This works only if no other formula uses it.".into(),
+            yes: "delete".into(),
+        };
+        Some((question, change(&self.course, response.revision, policy, String::new())))
+    }
+
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
+        match *action {
+            ADD | CAP | BEST_OF | HURDLE | RESULT_TABLE if rows.value().is_none() => {
+                Some("The formulas are not loaded yet.".into())
+            }
+            DELETE if rows.selected().is_some_and(|rule| rule.position.is_some()) => {
+                Some("Press r to edit the result table.".into())
+            }
+            _ => None,
+        }
+    }
+
+    /// Draws the warnings and what the formulas are bound to below the list.
+    fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(response) = rows.value() else { return rows.view(area, canvas) };
+        let theme = canvas.ctx.theme;
+        let warnings = response.rule_warnings.iter().map(|it| (format!("Warning: {it}."), theme.warn));
+        let notes = warnings.chain(response.meanings.iter().map(|it| (it.clone(), theme.dim)));
+        let lines: Vec<Line<'static>> =
+            notes.flat_map(|(note, style)| text::wrapped(&text::clean(&note), area.width, style)).collect();
+        let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
+        rows.view(Rect { height: area.height - height, ..area }, canvas);
+        canvas.lines(Rect { y: area.bottom() - height, height, ..area }, lines);
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let edit = match *action {
+            RESULT_TABLE => Edit::Results,
+            CAP => Edit::Cap,
+            BEST_OF => Edit::BestOf,
+            HURDLE => Edit::Hurdle,
+            _ => return false,
+        };
+        let Some(response) = rows.value() else { return false };
+        cx.push(form(&self.course, response, edit));
+        true
+    }
+}
+
+/// The kind of edit that a form makes to the grading formulas.
+#[derive(Clone)]
+enum Edit {
+    /// Edits the calculated column with this name, or adds a column if the name is `None`.
+    Column(Option<String>),
+    Cap,
+    BestOf,
+    Hurdle,
+    Results,
+}
+
+impl Edit {
+    /// Returns the form's title, fields and note.
+    fn layout(&self, policy: &v1::GradingPolicy) -> (&'static str, Vec<Field>, &'static str) {
+        let name = |name: &str| {
+            Field::text("name", "Name").required().value(name).hint("a column named score replaces the course total")
+        };
+        let number = |label| Field::text("number", label).required().check(|typed| parse_points(typed).map(|_| ()));
+        match self {
+            Self::Column(old) => {
+                let old = policy.columns.iter().find(|column| Some(&column.name) == old.as_ref());
+                let old = old.cloned().unwrap_or_default();
+                let formula = Field::body("formula", "Formula").required().value(&old.formula).rows(4);
+                let note = "Example: max(percent(final), total). Functions: min max sum mean count best round floor \
+                            ceil if percent possible done on_time excused.";
+                ("Calculated column", vec![name(&old.name), formula], note)
+            }
+            Self::Cap => {
+                let value = Field::text("formula", "Value").required().hint("such as: total, or sum(bonus)");
+                ("Cap", vec![name(""), value, number("At most")], "Adds a column with the capped value.")
+            }
+            Self::BestOf => {
+                let parts =
+                    Field::text("parts", "Best of").required().hint("assignments or groups, such as: mid final");
+                ("Best of", vec![name(""), parts], "Adds a column with the highest of their percentages.")
+            }
+            Self::Hurdle => {
+                let part = Field::text("part", "Part").required().hint("an assignment or group, such as: exam");
+                let fields = vec![part, number("At least (%)")];
+                ("Hurdle", fields, "Students below the minimum get the lowest grade of the result table or scheme.")
+            }
+            Self::Results => {
+                let rows: Vec<String> = policy.results.iter().map(results::format_row).collect();
+                let field = Field::body("rows", "Rows").value(&rows.join("\n")).rows(10);
+                let note = "One row a line, best first, such as \"pass: total >= 50 and percent(exam) >= 40\". The last \
+                            row is only a label. {letter} gives the scheme's letter, and {NAME} a column's value.";
+                ("Result table", vec![field], note)
+            }
+        }
+    }
+
+    /// Applies the form's input to `policy`.
+    fn apply(&self, form: &Form, policy: &mut v1::GradingPolicy) -> Result<(), FieldError> {
+        let formula = match self {
+            Self::Hurdle => {
+                add_hurdle(policy, &form.text("part"), &form.text("number"), None);
+                return Ok(());
+            }
+            Self::Results => {
+                policy.results = parse_rows(&form.text("rows"));
+                let mut conditions = policy.results.iter().map(|row| &row.condition).filter(|it| !it.is_empty());
+                return conditions.try_for_each(|condition| check_syntax("rows", condition));
+            }
+            Self::BestOf => templates::best_of(&split_names(&form.text("parts"))),
+            Self::Cap => {
+                check_syntax("formula", &form.text("formula"))?;
+                templates::cap(&form.text("formula"), &form.text("number"))
+            }
+            Self::Column(_) => {
+                check_syntax("formula", &form.text("formula"))?;
+                form.text("formula")
+            }
+        };
+        let (name, old) = (form.text("name"), if let Self::Column(old) = self { old.as_ref() } else { None });
+        if old != Some(&name) && policy.columns.iter().any(|column| column.name == name) {
+            return Err(FieldError { field: "name", message: "Another column has this name.".into() });
+        }
+        set_column(policy, old.unwrap_or(&name), formula);
+        rename_column(policy, old.unwrap_or(&name), &name);
+        Ok(())
+    }
+}
+
+/// Checks a formula's syntax. Only the cluster can check whether the names in the formula exist.
+fn check_syntax(field: &'static str, text: &str) -> Result<(), FieldError> {
+    formula::check_syntax(text)
+        .map_err(|error| FieldError { field, message: format!("{}: {error}", error.excerpt(text)) })
+}
+
+fn form(course: &str, response: &v1::GetGradingPolicyResponse, edit: Edit) -> FormScreen {
+    let (policy, revision) = (response.policy.clone().unwrap_or_default(), response.revision);
+    let (title, mut fields, note) = edit.layout(&policy);
+    fields.push(reason());
+    let (course, read, reloaded_edit) = (course.to_owned(), Read::Policy(course.into()), edit.clone());
+    FormScreen::new(title, "the formula", Form::new(fields), move |form| {
+        let mut policy = policy.clone();
+        edit.apply(form, &mut policy)?;
+        Ok(change(&course, revision, policy, form.text("reason")).into())
+    })
+    .on_conflict(read, move |message, _, _| {
+        let Message::Policy(course, Ok(latest)) = message else { return None };
+        Some(form(course, latest, reloaded_edit.clone()))
+    })
+    .note(note)
+    .on_success(|_, cx| cx.toast(Tone::Good, "Formulas saved."))
+}
+
+fn change(course: &str, revision: u64, policy: v1::GradingPolicy, reason: String) -> Change {
+    let (course, policy) = (course.into(), Some(policy));
+    Change::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest { course, policy, revision, reason, lower: false })
+}

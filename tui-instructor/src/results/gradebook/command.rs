@@ -1,0 +1,239 @@
+//! Runs the `gradebook` subcommands.
+
+use std::path::Path;
+
+use lectern_cli::courses::section::{Section, SectionArg};
+use lectern_cli::grading::course_grade;
+use lectern_cli::grading::course_grade::{current_grade, final_grade};
+use lectern_cli::json;
+use lectern_client::Destination;
+use lectern_grading::Percent;
+use lectern_proto::v1;
+use lectern_session::args::{CourseArg, ForceArg, ScopeArg};
+use lectern_session::{Result, Session, output};
+use lectern_text::table::{cut, keep};
+use lectern_text::{self as text, format};
+use serde_json::json;
+
+use super::fill;
+use crate::results::final_grades;
+use crate::results::final_grades::registrar_file;
+use crate::results::gradebook::args::GradebookCommand;
+use crate::ui::table_file;
+use crate::ui::table_file::Export;
+
+pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
+    match command {
+        GradebookCommand::Show { course, section } => show(&course, &section, session).await,
+        GradebookCommand::Final { course, section } => final_grades::command::show(&course, &section, session).await,
+        GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
+        GradebookCommand::Export { course, output, like: Some(like), assignment, force, .. } => {
+            fill::run(&course, (&like, &assignment.unwrap_or_default()), output.as_deref(), force, session).await
+        }
+        GradebookCommand::Export { course, output, force, section, .. } => {
+            session.require_token()?;
+            let destination = table_file::destination(output.as_deref(), force)?;
+            final_grades::command::wait(&course, session).await?;
+            let section = SectionArg { section }.load(&course.to_string(), session).await?;
+            let mut csv = session.client().export_gradebook(&course.to_string()).await?;
+            if let Some(section) = section {
+                csv = keep_section(&csv, &section)?;
+            }
+            final_grades::command::warn(&course, session).await?;
+            write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
+        }
+        GradebookCommand::Registrar { course, output, ids, without_others, force } => {
+            let destination = table_file::destination(output.as_deref(), force)?;
+            let request = v1::GetFinalGradesRequest { course: course.to_string(), without_others };
+            final_grades::command::wait(&course, session).await?;
+            let csv = match ids.as_deref() {
+                None => session.call(request).await?.csv,
+                list => registrar_file::build(&request.course, list, without_others, session).await?.csv,
+            };
+            final_grades::command::warn(&course, session).await?;
+            write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
+        }
+    }
+}
+
+/// Keeps the two header rows of an exported gradebook, and the rows of a section's students.
+fn keep_section(exported: &[u8], section: &Section) -> Result<Vec<u8>> {
+    let mut rows = Vec::new();
+    for record in csv::ReaderBuilder::new().has_headers(false).from_reader(exported).records() {
+        let record =
+            record.map_err(|error| lectern_session::Error::local_file(format!("the export is damaged: {error}")))?;
+        let student = v1::PersonRef { user_id: record.get(1).unwrap_or_default().into(), ..Default::default() };
+        if rows.len() < 2 || section.contains(Some(&student)) {
+            rows.push(record.iter().map(str::to_owned).collect::<Vec<_>>());
+        }
+    }
+    Ok(lectern_table::to_csv(b',', &rows))
+}
+
+/// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being
+/// fetched.
+pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<v1::GetGradebookResponse> {
+    let mut book = v1::GetGradebookResponse::default();
+    loop {
+        let page_token = std::mem::take(&mut book.next_page_token);
+        let request = v1::GetGradebookRequest { course: course.to_string(), page_token, ..Default::default() };
+        let mut page = session.call(request).await?;
+        if !has_same_columns(&book, &page) {
+            book = v1::GetGradebookResponse::default();
+            continue;
+        }
+        book.rows.append(&mut page.rows);
+        book = v1::GetGradebookResponse {
+            rows: book.rows,
+            recalculating: book.recalculating || page.recalculating,
+            ..page
+        };
+        if book.next_page_token.is_empty() {
+            return Ok(book);
+        }
+    }
+}
+
+/// Returns true if `page` has the same columns and groups as the pages already collected in `book`.
+fn has_same_columns(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResponse) -> bool {
+    book.rows.is_empty()
+        || (&book.columns, &book.groups, &book.calculated_columns)
+            == (&page.columns, &page.groups, &page.calculated_columns)
+}
+
+async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
+    let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } = fetch_all(course, session).await?;
+    let rows = section.filter(&course.to_string(), rows, session).await?;
+    let row_json = |row: &v1::GradebookRow| {
+        let mut value = json::gradebook_row(row, &columns);
+        let values = row.calculated.iter().map(course_grade::value_json);
+        value["calculated"] = serde_json::Value::Object(calculated_columns.iter().cloned().zip(values).collect());
+        value
+    };
+    let value = json!({
+        "columns": columns.iter().map(|column| json!({
+            "slug": column.slug, "title": column.title, "points_possible": text::points(column.points_possible),
+            "group_id": column.group_id,
+        })).collect::<Vec<_>>(),
+        "groups": groups.iter().map(json::group).collect::<Vec<_>>(),
+        "calculated_columns": calculated_columns,
+        "rows": rows.iter().map(row_json).collect::<Vec<_>>(),
+    });
+    session.show(value, || {
+        // Show usernames too, since students can share a name.
+        let mut head = vec![keep("username"), cut("student")];
+        head.extend(columns.iter().map(|column| cut(&column.slug)));
+        head.extend(groups.iter().map(|group| cut(&group.slug)));
+        head.extend(calculated_columns.iter().map(|name| cut(name)));
+        head.extend([cut("current"), cut("final")]);
+        let lines = rows.iter().map(|row| {
+            let student = row.student.clone().unwrap_or_default();
+            let mut line = vec![student.username, student.name];
+            line.extend(row.cells.iter().map(cell));
+            let group_percent = |sum: &v1::GroupTotal| {
+                format::percent(Percent::of(sum.current_score, sum.current_possible).map(|percent| percent.0))
+            };
+            line.extend(row.groups.iter().take(groups.len()).map(group_percent));
+            let total = row.total.clone().unwrap_or_default();
+            line.extend(row.calculated.iter().map(|it| it.value.map_or_else(|| "error".into(), course_grade::rounded)));
+            line.push(current_grade(&total));
+            line.push(final_grade(&total));
+            line
+        });
+        text::table(&head, lines, section.empty_message("This course has no students yet."))
+    })
+}
+
+async fn statistics(scope: &ScopeArg, session: &Session) -> Result<()> {
+    let request = v1::GetStatisticsRequest { course: scope.course.clone(), assignment: scope.assignment.clone() };
+    let stats = session.call(request).await?;
+    let is_course = scope.assignment.is_empty();
+    session.show(json::statistics(&stats, is_course), || {
+        if stats.count == 0 {
+            return format!("No scores yet ({}).", text::count(stats.students, "student", "students"));
+        }
+        let value = |value| if is_course { format::percent(Some(value)) } else { text::points(value) };
+        let out_of =
+            if is_course { String::new() } else { format!(" of {} points", text::points(stats.points_possible)) };
+        let mut lines = vec![format!("{} of {} have a score{out_of}.", stats.count, stats.students)];
+        for (name, number) in [
+            ("highest", stats.highest),
+            ("upper quartile", stats.upper_quartile),
+            ("median", stats.median),
+            ("mean", stats.mean),
+            ("lower quartile", stats.lower_quartile),
+            ("lowest", stats.lowest),
+        ] {
+            lines.push(format!("{name:15} {}", value(number)));
+        }
+        lines.extend(histogram(&stats.histogram));
+        lines.join("\n")
+    })
+}
+
+/// Draws a bar for each 10 % bucket, with one `#` per student. The bars are scaled down if any would exceed
+/// `MAX_BAR_WIDTH`.
+fn histogram(buckets: &[u32]) -> Vec<String> {
+    const MAX_BAR_WIDTH: u32 = 40;
+    let max_count = buckets.iter().copied().max().unwrap_or(0).max(MAX_BAR_WIDTH);
+    let draw_bar = |(index, count): (usize, &u32)| {
+        let label = if index == buckets.len() - 1 { "100 %+".to_owned() } else { format!("{} %", index * 10) };
+        let bar = "#".repeat((count * MAX_BAR_WIDTH).div_ceil(max_count) as usize);
+        format!("{label:>6}  {bar} {count}")
+    };
+    buckets.iter().enumerate().map(draw_bar).collect()
+}
+
+fn cell(cell: &v1::GradebookCell) -> String {
+    let marks = [(cell.frozen, "!"), (cell.dropped, "*")];
+    let marks: String = marks.into_iter().filter_map(|(is_set, mark)| is_set.then_some(mark)).collect();
+    match cell.score {
+        _ if cell.not_assigned => "n/a".into(),
+        _ if cell.excused => "excused".into(),
+        _ if cell.hidden => "anonymous".into(),
+        Some(score) if cell.posted => format!("{}{marks}", text::points(score)),
+        Some(score) => format!("({}){marks}", text::points(score)),
+        None if cell.needs_grading => "to grade".into(),
+        None if cell.missing => "missing".into(),
+        None => "–".into(),
+    }
+}
+
+/// Writes an export to the given file, or to standard output if there is none.
+pub fn write(
+    kind: Export,
+    csv: &[u8],
+    destination: Option<Destination>,
+    path: Option<&Path>,
+    force: ForceArg,
+    session: &Session,
+) -> Result<()> {
+    let (Some(destination), Some(path)) = (destination, path) else {
+        output::bytes(csv);
+        return Ok(());
+    };
+    let bytes = kind.encode(csv, path)?;
+    destination.write(&bytes, force.force)?;
+    let value = json!({"path": path.display().to_string(), "bytes": bytes.len()});
+    session.show(value, || format!("Exported to {} ({}).", path.display(), text::size(bytes.len() as u64)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn detects_column_change_between_pages() {
+        let page = |slugs: &[&str]| v1::GetGradebookResponse {
+            columns: slugs
+                .iter()
+                .map(|slug| v1::GradebookColumn { slug: (*slug).into(), ..Default::default() })
+                .collect(),
+            rows: vec![v1::GradebookRow::default()],
+            ..Default::default()
+        };
+        assert!(has_same_columns(&v1::GetGradebookResponse::default(), &page(&["hw1"])));
+        assert!(has_same_columns(&page(&["hw1"]), &page(&["hw1"])));
+        assert!(!has_same_columns(&page(&["hw2"]), &page(&["hw1", "hw2"])), "hw1 was published in between");
+    }
+}

@@ -1,0 +1,476 @@
+//! The gradebook: a grid with a row per student and a column per assignment.
+
+mod pages;
+mod rows;
+mod typing;
+
+use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
+use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::{Remote, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::statistics::StatisticsScreen;
+use crate::app::effects;
+use crate::app::effects::{Effect, Message, Read};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment;
+use crate::assignments::assignment::batch;
+use crate::deadlines::extensions;
+use crate::grading::bulk;
+use crate::grading::bulk::screen::ChangesScreen;
+use crate::grading::marking::screen::GradingScreen;
+use crate::legacy::form;
+use crate::legacy::listing::screen_of;
+use crate::people::student::screen::StudentScreen;
+use crate::results::final_grades;
+use crate::results::final_grades::screen::FinalGradesScreen;
+use crate::results::formulas::course_grade::CourseGradeScreen;
+use crate::results::formulas::screen::Formulas;
+use crate::results::gradebook::keys::{
+    CHANGES, CURVE, EXPLAIN_SCORES, EXPORT, EXPORT_LIKE, EXPORT_SCORES, FINAL_GRADE, FINAL_GRADES, FORMULAS,
+    GRADEBOOK_SCOPE, GROUPS, IMPORT_GRADES, RECALCULATE, REGISTRAR, STATISTICS, TYPE_SCORES,
+};
+use crate::results::groups::screen::Groups;
+use crate::ui::detail::DetailScreen;
+use crate::ui::grid::{Grid, GridColumn, GridRow};
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::table_file::Export;
+use crate::ui::{labels, names};
+use pages::{Pages, Reload};
+use rows::{TOTAL_COLUMNS, columns};
+use typing::Typing;
+
+/// The course tab that shows the gradebook.
+pub struct GradebookSection {
+    course: String,
+    columns: Vec<v1::GradebookColumn>,
+    /// The number of calculated columns and groups.
+    summary_count: usize,
+    grid: Grid<v1::GradebookRow>,
+    pages: Pages,
+    /// The index of the most recently requested page.
+    requested_page: usize,
+    reading: Remote<()>,
+    exporting: Option<RequestId>,
+    recalculation: ConfirmedChange<effects::Change>,
+    /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
+    /// assignments without a group.
+    uncounted: Vec<String>,
+    extension_lookup: extensions::screen::ExtensionLoader,
+    typing: Typing,
+}
+
+impl GradebookSection {
+    /// Creates an empty gradebook for a course. Pages are loaded once the gradebook is opened.
+    pub fn new(course: &str) -> Self {
+        Self {
+            course: course.to_owned(),
+            columns: Vec::new(),
+            summary_count: 0,
+            grid: Grid::default(),
+            pages: Pages::default(),
+            requested_page: 0,
+            reading: Remote::default(),
+            exporting: None,
+            recalculation: ConfirmedChange::default(),
+            uncounted: Vec::new(),
+            extension_lookup: extensions::screen::ExtensionLoader::default(),
+            typing: Typing::default(),
+        }
+    }
+
+    fn uncounted_warning(&self) -> Option<String> {
+        let all = self.uncounted.join(", ");
+        (!all.is_empty()).then(|| format!("In no group, and not counted: {all}."))
+    }
+
+    /// Requests the next page that needs loading. Only one request is in flight at a time.
+    fn load_next_page(&mut self, cx: &mut Cx<'_>) {
+        if self.reading.is_loading() {
+            return;
+        }
+        if let Some((page, page_token)) = self.pages.next_to_load(self.grid.on_screen()) {
+            let course = self.course.clone();
+            self.reading.start(cx.request(Effect::Read(Read::Gradebook(course, page_token))));
+            self.requested_page = page;
+        }
+    }
+
+    /// Marks all pages as stale and starts reloading them.
+    fn expire(&mut self, need: Reload, cx: &mut Cx<'_>) {
+        self.pages.expire(need);
+        self.load_next_page(cx);
+    }
+
+    /// Inserts a loaded page into the grid.
+    fn insert_page(&mut self, mut page: v1::GetGradebookResponse, model: &Model) {
+        let rows = self.grid.rows_mut().iter_mut().chain(&mut page.rows);
+        names::disambiguate(rows.filter_map(|row| row.student.as_mut()));
+        let columns = columns(&page);
+        let titles = |columns: &[GridColumn]| columns.iter().map(|it| it.title.clone()).collect::<Vec<_>>();
+        let columns_changed = titles(self.grid.columns()) != titles(&columns);
+        if columns_changed && self.requested_page > 0 {
+            // The columns have changed, so this page's cells would appear under the wrong headers. Reload all pages.
+            // The first page is loaded first, because it defines the new columns.
+            return self.pages.expire(Reload::Now);
+        }
+        let selected = self.selected_cell();
+        let all_rows = columns_changed.then(|| self.pages.reset());
+        let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
+        self.uncounted = final_grades::uncounted_slugs(&page);
+        (self.columns, self.summary_count) = (page.columns, page.calculated_columns.len() + page.groups.len());
+        let ranks = self.column_ranks(model);
+        self.grid.set_columns(columns, |column| ranks.get(column).copied());
+        self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
+        if self.selected_cell() != selected {
+            self.suspend_typing();
+        }
+        self.show_typed();
+    }
+
+    /// Returns a sort key for each column: the totals first, then the assignments by due date, then the groups.
+    fn column_ranks(&self, model: &Model) -> Vec<(u8, i64)> {
+        let known = model.cache.assignments.get(&self.course).map(Vec::as_slice).unwrap_or_default();
+        let due = |column: &v1::GradebookColumn| {
+            known.iter().find(|it| it.slug == column.slug).and_then(assignment::screen::due_at_ms).unwrap_or(i64::MAX)
+        };
+        let mut ranks = [vec![(0, 0); TOTAL_COLUMNS], vec![(2, 0); self.summary_count]].concat();
+        ranks.extend(self.columns.iter().map(|column| (1, due(column))));
+        ranks
+    }
+
+    /// Returns the index of the first assignment among the grid's columns. This is not its position on the screen,
+    /// because the grid reorders the columns for display.
+    fn first_assignment_column(&self) -> usize {
+        TOTAL_COLUMNS + self.summary_count
+    }
+
+    fn selected_students(&self) -> Vec<v1::PersonRef> {
+        self.grid.targets().iter().filter_map(|row| row.student.clone()).collect()
+    }
+
+    fn open_student(&self, cx: &mut Cx<'_>) {
+        if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
+            cx.push(StudentScreen::new(&self.course, student));
+        }
+    }
+
+    /// Returns the pane's title, which names the section and the selected assignment.
+    fn heading(&self) -> String {
+        let section = self.grid.section().map(|section| format!(" of {section}")).unwrap_or_default();
+        let assignment = self
+            .selected_assignment()
+            .map(|column| format!(" · {}, {}", column.title, lectern_text::with_points(column.points_possible)));
+        let heading = labels::with_selected(&format!("Gradebook{section}"), self.grid.marked_count());
+        text::clean(&(heading + &assignment.unwrap_or_default()))
+    }
+
+    /// Returns the selected column's index among the assignments, or `None` for a total or group column.
+    fn assignment_index(&self) -> Option<usize> {
+        self.grid.column().checked_sub(self.first_assignment_column())
+    }
+
+    /// Returns the assignment in the selected column.
+    fn selected_assignment(&self) -> Option<&v1::GradebookColumn> {
+        self.columns.get(self.assignment_index()?)
+    }
+
+    /// Returns true if the selected cell belongs to an anonymously graded assignment.
+    fn is_anonymous(&self) -> bool {
+        let cell = || self.grid.selected()?.cells.get(self.assignment_index()?);
+        cell().is_some_and(|cell| cell.hidden)
+    }
+
+    fn open_statistics(&self, cx: &mut Cx<'_>) {
+        let assignment = self.selected_assignment().map(|column| column.slug.clone()).unwrap_or_default();
+        cx.push(StatisticsScreen::new(AssignmentRef { course: self.course.clone(), assignment }));
+    }
+
+    /// Starts giving the selected students an extension for the selected assignment.
+    fn grant_extension(&mut self, cx: &mut Cx<'_>) {
+        let Some(assignment) = self.selected_assignment().map(|column| column.slug.clone()) else { return };
+        let mut students = self.selected_students();
+        if students.len() > 1 {
+            cx.push(batch::more_time(&self.course, vec![assignment], students));
+        } else if let Some(student) = students.pop() {
+            self.extension_lookup.load(AssignmentRef { course: self.course.clone(), assignment }, student, cx);
+        }
+    }
+
+    /// Opens the grading screen for the selected assignment, starting at the selected student. On a total, opens the
+    /// student's page.
+    fn open_grading(&self, cx: &mut Cx<'_>) {
+        let (Some(column), Some(row)) = (self.selected_assignment(), self.grid.selected()) else {
+            return self.open_student(cx);
+        };
+        let students: Vec<v1::PersonRef> = self.grid.shown_rows().filter_map(|row| row.student.clone()).collect();
+        let index = students.iter().position(|student| student.username == row.key()).unwrap_or(0);
+        let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
+        cx.push(GradingScreen::new(hw, column.points_possible, students, index));
+    }
+}
+
+impl Screen<Instructor> for GradebookSection {
+    fn scope(&self) -> &'static Scope {
+        &GRADEBOOK_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "gradebook".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            EXPORT | REGISTRAR if self.exporting.is_some() => Some("The export is being fetched.".into()),
+            OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
+            RECALCULATE if self.recalculation.is_under_way() => Some("The grades are being recalculated.".into()),
+            TYPE_SCORES if self.columns.is_empty() => Some("No assignment is published yet.".into()),
+            SECTION_FILTER if self.grid.section().is_none() && !self.grid.has_sections() => {
+                Some("All students are in one section.".into())
+            }
+            OVERRIDE | FINAL_GRADE | EXPLAIN_GRADE | EXPLAIN_SCORES | EXCUSE | SELECT_ROW | STUDENT_PAGE
+            | TYPE_SCORES
+                if self.grid.selected().is_none() =>
+            {
+                Some("No student is selected.".into())
+            }
+            OPEN if self.is_anonymous() => {
+                Some("This is graded anonymously. Press 1 and open the assignment to grade it.".into())
+            }
+            CURVE | OVERRIDE | EXCUSE | EXPORT_SCORES if self.selected_assignment().is_none() => {
+                Some("Select an assignment with l first.".into())
+            }
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
+            self.reading = Remote::known(());
+            self.insert_page(page.clone(), cx.model);
+        }
+        self.load_next_page(cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_>) {
+        self.expire(Reload::WhenVisible, cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match *action {
+            OPEN => self.open_grading(cx),
+            TYPE_SCORES => self.start_typing(),
+            BACK if self.typing.is_active() => self.stop_typing(),
+            STUDENT_PAGE => self.open_student(cx),
+            EXCUSE => {
+                if let Some(column) = self.selected_assignment() {
+                    cx.push(batch::excuse(&self.course, vec![column.slug.clone()], &self.selected_students(), ""));
+                }
+            }
+            EXPORT => self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone())))),
+            REGISTRAR => self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone())))),
+            FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
+            EXPLAIN_SCORES => {
+                if let Some(row) = self.grid.selected() {
+                    cx.request(Effect::Read(Read::Scores(self.course.clone(), row.key().to_owned())));
+                }
+            }
+            RECALCULATE => {
+                let request = v1::RecalculateGradesRequest { course: self.course.clone(), ..Default::default() };
+                self.recalculation.send(effects::Change::RecalculateGrades(request), cx);
+            }
+            IMPORT_GRADES => cx.push(bulk::screen::import(&self.course)),
+            EXPORT_LIKE => cx.push(bulk::screen::export_like(&self.course)),
+            EXPORT_SCORES => {
+                if let Some(column) = self.selected_assignment() {
+                    let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
+                    cx.request(Effect::Read(Read::ScoresCsv(hw)));
+                }
+            }
+            CHANGES => cx.push(ChangesScreen::new(&self.course)),
+            CURVE => {
+                if let Some(column) = self.selected_assignment() {
+                    let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
+                    cx.push(bulk::screen::curve(&hw, column.points_possible));
+                }
+            }
+            GROUPS => cx.push(screen_of(Groups { course: self.course.clone() })),
+            FORMULAS => cx.push(screen_of(Formulas { course: self.course.clone() })),
+            EXPLAIN_GRADE => {
+                if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
+                    cx.push(CourseGradeScreen::new(&self.course, student));
+                }
+            }
+            STATISTICS => self.open_statistics(cx),
+            OVERRIDE => self.grant_extension(cx),
+            FINAL_GRADE => {
+                if let Some(row) = self.grid.selected() {
+                    let index = self.grid.rows().iter().position(|it| it.key() == row.key()).unwrap_or(0);
+                    let (student, total) =
+                        (row.student.clone().unwrap_or_default(), row.total.clone().unwrap_or_default());
+                    let reload = Read::Gradebook(self.course.clone(), self.pages.token_of(index).to_owned());
+                    cx.push(final_grades::form::form(&self.course, student, &total, reload));
+                }
+            }
+            REFRESH => self.expire(Reload::Now, cx),
+            _ => {
+                let was_used = self.grid.act(action);
+                self.load_next_page(cx);
+                return was_used;
+            }
+        }
+        true
+    }
+
+    fn text_focus(&self) -> bool {
+        self.typing.is_active() || self.grid.text_focus()
+    }
+
+    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
+        if self.typing.is_active() {
+            return self.type_key(key, cx);
+        }
+        let outcome = self.grid.key(key);
+        self.on_outcome(outcome, cx);
+    }
+
+    fn paste(&mut self, pasted: &str, cx: &mut Cx<'_>) {
+        if self.typing.is_active() {
+            return self.edit_text(|input| input.paste(pasted), cx);
+        }
+        self.grid.paste(pasted);
+        self.load_next_page(cx);
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_>) {
+        if !self.typing.is_active() {
+            let outcome = self.grid.mouse(event);
+            self.on_outcome(outcome, cx);
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
+        self.confirm_score(request, cx);
+    }
+
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        self.typing.unsaved()
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+        if outcome == Outcome::Chosen {
+            self.try_act(&OPEN, cx);
+        }
+        self.load_next_page(cx);
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        match message {
+            Message::Gradebook(Ok(page)) => {
+                if self.reading.finish(request, Ok(())) {
+                    if self.requested_page == 0 {
+                        cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
+                    }
+                    self.insert_page(page, cx.model);
+                    self.load_next_page(cx);
+                }
+            }
+            Message::Gradebook(Err(failure)) => {
+                if self.reading.finish(request, Err(failure)) {
+                    self.pages.mark_failed(self.requested_page);
+                }
+            }
+            Message::Scores(user, Ok(scores)) => {
+                let body = if scores.is_empty() {
+                    "No scores yet.".into()
+                } else {
+                    lectern_cli::grading::explanation::describe_all(&scores)
+                };
+                cx.push(DetailScreen::new(&format!("Scores of {user}"), Vec::new(), body));
+            }
+            Message::Scores(_, Err(failure)) | Message::ScoresCsv(Err(failure)) => {
+                cx.toast(Tone::Bad, failure.sentence());
+            }
+            Message::Changed(result) => {
+                self.finish_score(request, &result, cx);
+                if self.recalculation.finish(request, result, cx).is_some() {
+                    cx.toast(Tone::Good, "Grades recalculated.");
+                }
+            }
+            Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
+            Message::ScoresCsv(Ok((slug, csv))) => {
+                let name = format!("{}-{slug}.csv", self.course);
+                cx.push(form::save_as(&format!("Save the scores of {slug}"), &name, Export::Scores, csv));
+            }
+            Message::GradebookCsv(result) if self.exporting == Some(request) => {
+                self.exporting = None;
+                match result {
+                    Ok(bytes) => {
+                        let name = format!("gradebook-{}.csv", self.course);
+                        let warning = "Final Score and Final Grade count future work as 0. Use Current Score.";
+                        let warning = self.grid.rows().iter().any(|row| !row.is_final).then(|| warning.into());
+                        cx.push(form::save_as("Save the gradebook", &name, Export::Gradebook, bytes).warning(warning));
+                    }
+                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+                }
+            }
+            Message::FinalGrades(result) if self.exporting == Some(request) => {
+                self.exporting = None;
+                final_grades::screen::save(&self.course, result, cx);
+            }
+            _ => {}
+        }
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
+        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
+        let id = cx.model.course_id(&self.course);
+        if concerns(change, id, &[Enrollment]) {
+            self.expire(Reload::Now, cx);
+        } else if concerns(change, id, &[Assignment, Grade, Grading, Submission]) {
+            self.expire(Reload::WhenVisible, cx);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &self.heading(), true);
+        let Some(content_area) = placeholders::draw_load_state(&self.reading, "the gradebook", inner, canvas) else {
+            return;
+        };
+        let legend =
+            Rect { y: content_area.bottom().saturating_sub(1), height: content_area.height.min(1), ..content_area };
+        let footer = match self.exporting {
+            Some(_) => vec!["Fetching the export".into()],
+            None if self.pages.all_loaded() => LEGEND.map(String::from).to_vec(),
+            None => vec![format!("{} loaded, more are coming", text::count(self.grid.rows().len() as u64, "student"))],
+        };
+        let theme = canvas.ctx.theme;
+        let uncounted = self.uncounted_warning().into_iter().map(|warning| Line::styled(warning, theme.warn));
+        let is_frozen = |row: &v1::GradebookRow| row.cells.iter().any(|cell| cell.frozen);
+        let has_frozen = self.grid.on_screen().iter().any(|index| is_frozen(&self.grid.rows()[*index]));
+        let footer = has_frozen.then(|| "! frozen".to_owned()).into_iter().chain(footer);
+        let footer = footer.map(|footer| Line::styled(footer, theme.dim));
+        let refused = Some(self.typing.refused_count())
+            .filter(|count| *count > 0)
+            .map(|count| Line::styled(format!("{count} NOT saved (?): press e on the cell, then enter"), theme.bad));
+        let lines = canvas.ctx.facts(refused.into_iter().chain(uncounted).chain(footer), content_area.width);
+        if !self.view_input(legend, canvas) {
+            canvas.lines(legend, lines);
+        }
+        let above = Rect { height: content_area.height.saturating_sub(1), ..content_area };
+        self.grid.view("This course has no students yet.", above, canvas);
+    }
+}
+
+/// The explanations of the gradebook's symbols, most important first.
+const LEGEND: [&str; 4] = ["(7) not posted", "L late", "* dropped", "current: without missing work"];

@@ -1,0 +1,7 @@
+//! How scores add up to course grades.
+
+pub mod final_grades;
+pub mod formulas;
+pub mod gradebook;
+pub mod groups;
+pub mod policy;

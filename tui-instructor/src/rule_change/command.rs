@@ -1,0 +1,274 @@
+//! Shows how a change to the grading rules affects grades, and then sends the change. Also runs `grade recalculate`.
+//!
+//! Confirmation is only requested if the user is at a terminal. Notes go to standard error, so a subcommand's own
+//! output stays the same.
+
+use std::io::IsTerminal as _;
+
+use lectern_client::Call;
+use lectern_proto::v1;
+use lectern_proto::v1::rule_change::Request;
+use lectern_session::args::ScopeArg;
+use lectern_session::{Change, Error, Result, Session, input, output};
+use lectern_text as text;
+use lectern_tui_kit::program::Reply;
+use serde_json::json;
+
+use crate::results::final_grades;
+use crate::rule_change::args::{ConsentArgs, ImportArgs};
+use crate::rule_change::{self, Answer, Consent, Impact, Plan, Question, RuleWrite, User};
+
+/// A write that can change grades, as a screen sends it. The user first sees how grades would change, and may cancel.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Reviewed<Q>(pub Q);
+
+impl<Q: Call + RuleWrite + std::fmt::Debug + PartialEq> Change for Reviewed<Q> {
+    type Output = Q::Response;
+
+    async fn apply(self, session: &Session) -> Result<Q::Response> {
+        apply(self.0, ConsentArgs::default(), session).await?.ok_or_else(cancelled)
+    }
+}
+
+fn cancelled() -> Error {
+    Error::usage("you cancelled the change")
+}
+
+/// Previews how a rule change affects grades, asks for confirmation if needed, and sends the request. Returns `None`
+/// after a dry run or if the user cancels. In both cases, the outcome has already been printed. For a screen,
+/// cancelling is an error.
+pub async fn apply<Q: Call + RuleWrite>(
+    request: Q,
+    args: ConsentArgs,
+    session: &Session,
+) -> Result<Option<Q::Response>> {
+    Ok(apply_all(vec![request], args, false, session).await?.and_then(|mut responses| responses.pop()))
+}
+
+/// Like [`apply`], for several writes to one course. If `scale` is set and an assignment's points change, the scores
+/// that graders typed are scaled to match.
+pub async fn apply_all<Q: Call + RuleWrite>(
+    requests: Vec<Q>,
+    args: ConsentArgs,
+    scale: bool,
+    session: &Session,
+) -> Result<Option<Vec<Q::Response>>> {
+    let writes: Vec<Request> = requests.iter().map(RuleWrite::to_request).collect();
+    for write in &writes {
+        rule_change::check_server(write, session).await?;
+    }
+    let Some(plan) = Box::pin(confirm(&writes, args, scale, session)).await? else { return Ok(None) };
+    let mut responses = Vec::new();
+    for mut request in requests {
+        request.set_lower(plan.lower);
+        responses.push(session.call(request).await.map_err(|error| advise_on_scaling(error, &plan))?);
+    }
+    if let Some(scaling) = plan.scaling.clone() {
+        session.call(scaling).await.map_err(|error| advise_on_scaling(error, &plan))?;
+    }
+    if !session.is_json() {
+        for note in notes(&writes, &plan) {
+            session.note(&note);
+        }
+    }
+    Ok(Some(responses))
+}
+
+/// Tells the user how to finish an interrupted change of points. Repeating the command isn't enough: once the points
+/// have changed, it finds nothing to scale.
+fn advise_on_scaling(error: Error, plan: &Plan) -> Error {
+    let Some(v1::ChangeGradesRequest { course, assignment, .. }) = &plan.scaling else { return error };
+    error.with_advice(format!(
+        "repeat it, then check the scores. If they were not scaled, run \
+         `grade curve {course}/{assignment} --scale-from OLD_POINTS --reason TEXT`"
+    ))
+}
+
+/// Previews how an import affects grades, and asks for confirmation if needed. Records in `request` whether grades may
+/// be lowered. Returns false if the user cancels.
+pub async fn confirm_import(request: &mut impl RuleWrite, args: ImportArgs, session: &Session) -> Result<bool> {
+    let writes = [request.to_request()];
+    let consent = ConsentArgs { dry_run: false, lower: args.lower, yes: args.yes || args.preview };
+    let Some(plan) = Box::pin(confirm(&writes, consent, false, session)).await? else { return Ok(false) };
+    request.set_lower(plan.lower);
+    if args.preview {
+        note_impact(&writes[0], plan.impact, session);
+    } else {
+        for note in notes(&writes, &plan) {
+            session.note(&note);
+        }
+    }
+    Ok(true)
+}
+
+/// Shows how a write would affect grades, without asking for confirmation. For subcommands that have their own
+/// confirmation prompt.
+pub async fn show_impact(request: &impl RuleWrite, session: &Session) -> Result<()> {
+    if !session.is_json() {
+        let writes = [request.to_request()];
+        note_impact(&writes[0], rule_change::preview(&writes, false, session).await?, session);
+    }
+    Ok(())
+}
+
+fn note_impact(write: &Request, impact: Option<Impact>, session: &Session) {
+    if let Some(impact) = impact.filter(|impact| !impact.is_empty()) {
+        session.note(&format!("Grades in {}:\n{}", rule_change::course(write), impact.describe(usize::MAX)));
+    }
+}
+
+fn user(args: ConsentArgs, session: &Session) -> User<'_> {
+    if let Some(reply) = Reply::of(session) {
+        return User::Screen(reply);
+    }
+    let is_terminal = input::is_interactive(session) && std::io::stdout().is_terminal() && output::stderr_is_terminal();
+    if is_terminal && !(args.yes || args.lower || args.dry_run) { User::Terminal } else { User::Absent }
+}
+
+/// Previews how `writes` affect grades, asks for confirmation if needed, and returns the plan for sending them. After a
+/// dry run, or if the user cancels, prints the outcome and returns `None`.
+async fn confirm(writes: &[Request], args: ConsentArgs, scale: bool, session: &Session) -> Result<Option<Plan>> {
+    if session.is_json() && !args.dry_run && !scale {
+        // Skip the preview, since JSON output wouldn't show it.
+        return Ok(Some(Plan { lower: args.lower, ..Plan::default() }));
+    }
+    let consent = Consent { lower: args.lower, scale };
+    let user = user(args, session);
+    let review = async {
+        let plan = rule_change::review(writes, consent, &user, session).await?;
+        if plan.is_none() && session.screen().is_some() { Err(cancelled()) } else { Ok(plan) }
+    };
+    // If the first try was applied after all, the server would refuse a second preview.
+    let Some(plan) = session.once(format!("review {writes:?}"), review).await? else {
+        return session.show(json!({}), || "Nothing was changed.".into()).map(|()| None);
+    };
+    match &plan.impact {
+        None if args.dry_run => Err(rule_change::old_server("--dry-run")),
+        None if scale => Err(rule_change::old_server("--scale")),
+        Some(impact) if args.dry_run => {
+            let mut lowered = None;
+            if impact.frozen > 0 && !args.lower {
+                let consent = Consent { lower: true, scale };
+                lowered =
+                    rule_change::review(writes, consent, &User::Absent, session).await?.and_then(|plan| plan.impact);
+            }
+            let value = json!({"dry_run": true, "impact": impact.to_json(), "with_lower": lowered.as_ref().map(Impact::to_json)});
+            session.show(value, || {
+                let mut lines = vec![impact.describe(usize::MAX)];
+                lines.extend(lowered.map(|lowered| format!("With --lower: {}.", lowered.summary())));
+                if plan.unscaled_from.is_some() {
+                    let scores = text::count(
+                        impact.typed_scores,
+                        "typed score keeps its number",
+                        "typed scores keep their numbers",
+                    );
+                    lines.push(format!("{scores}. Add --scale to follow the points."));
+                }
+                lines.push("Nothing was changed.".into());
+                lines.join("\n")
+            })?;
+            Ok(None)
+        }
+        _ => Ok(Some(plan)),
+    }
+}
+
+/// Returns the notes to print after a rule change: its effect on grades, and any follow-up commands.
+fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
+    let (Some(impact), Some(first)) = (&plan.impact, writes.first()) else { return Vec::new() };
+    let course = rule_change::course(first);
+    let mut notes = Vec::new();
+    if !impact.is_empty() && !plan.is_confirmed {
+        notes.push(format!("Grades: {}.", impact.summary()));
+    }
+    if impact.frozen > 0 {
+        let frozen = text::count(impact.frozen, "grade is", "grades are");
+        notes.push(format!(
+            "{frozen} frozen above what the rules give.\nTo apply the rules: grade recalculate {course} --lower"
+        ));
+    }
+    if plan.scaling.is_some() {
+        notes.push(format!(
+            "Scaled the typed scores.\nTo undo that, run `grade undo {course}`, then set the old --points again."
+        ));
+    }
+    if let (Some(from), Request::UpdateAssignment(update)) = (plan.unscaled_from, first) {
+        let (scores, from) = (text::count(impact.typed_scores, "score was", "scores were"), text::points(from));
+        notes.push(format!(
+            "{scores} typed out of {from} points. To scale them: grade curve {course}/{} --scale-from {from} --reason TEXT",
+            update.assignment
+        ));
+    }
+    notes
+}
+
+/// Offers to regrade the quizzes that used a question's old answer key. Returns true if they were regraded.
+pub async fn offer_regrade(
+    update: &v1::UpdateItemRequest,
+    response: &v1::UpdateItemResponse,
+    (regrade, lower): (bool, bool),
+    session: &Session,
+) -> Result<bool> {
+    let quizzes = &response.old_key_quizzes;
+    if quizzes.is_empty() {
+        return Ok(false);
+    }
+    let args = ConsentArgs { lower, ..ConsentArgs::default() };
+    if regrade || user(args, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
+        return Ok(apply_all(rule_change::regrades(update, response), args, false, session).await?.is_some());
+    }
+    if !session.is_json() {
+        for quiz in quizzes {
+            session.note(&format!(
+                "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {}/{quiz} {} --new-key --reason TEXT",
+                update.course, update.number
+            ));
+        }
+    }
+    Ok(false)
+}
+
+/// Runs `grade recalculate`, and waits for the server to finish. This applies the current rules to frozen grades, which
+/// are posted grades that an earlier rule change wasn't allowed to lower.
+pub async fn recalculate(
+    scope: ScopeArg,
+    users: Vec<String>,
+    args: ConsentArgs,
+    reason: String,
+    session: &Session,
+) -> Result<()> {
+    let ScopeArg { course, assignment } = scope;
+    let mut request = v1::RecalculateGradesRequest { course: course.clone(), assignment, users, reason, lower: false };
+    let writes = [request.to_request()];
+    let plan = if args.dry_run || !session.is_json() {
+        confirm(&writes, args, false, session).await?
+    } else {
+        rule_change::review(&writes, Consent { lower: args.lower, scale: false }, &User::Absent, session).await?
+    };
+    let Some(plan) = plan else { return Ok(()) };
+    let impact = plan.impact.ok_or_else(|| rule_change::old_server("recalculating"))?;
+    request.lower = plan.lower;
+    session.call(request).await?;
+    final_grades::command::wait(&lectern_session::args::CourseArg::new(&course), session).await?;
+    session.show(json!({ "impact": impact.to_json() }), || match impact.frozen {
+        0 => format!("Recalculated: {}.", impact.summary()),
+        _ => format!("Recalculated: {}. To lower the frozen grades, add --lower.", impact.summary()),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn interrupted_change_of_points_says_how_to_scale_scores() {
+        let advice = |scaling| {
+            let lost = Error::OutcomeUnknown { key: Some("key".into()), message: String::new(), advice: None };
+            advise_on_scaling(lost, &Plan { scaling, ..Plan::default() }).advice()
+        };
+        let scaling =
+            v1::ChangeGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+        assert!(advice(Some(scaling)).contains("grade curve cs101/hw1 --scale-from"));
+        assert!(!advice(None).contains("grade curve"));
+    }
+}

@@ -1,0 +1,109 @@
+//! A generic screen that shows one item in full, optionally with actions such as deciding a request.
+
+use crossterm::event::MouseEvent;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::keys::DETAIL_SCOPE;
+use super::labels;
+use crate::app::effects::Message;
+use crate::app::model::Model;
+use crate::app::program::{Cx, Instructor};
+use crate::legacy::form::FormScreen;
+
+/// Returns the form that an action opens, or `None` if the action has no form.
+type FormForAction = Box<dyn Fn(&Action) -> Option<FormScreen>>;
+
+/// Shows labelled values above a scrollable body text.
+pub struct DetailScreen {
+    title: String,
+    times: Vec<(&'static str, i64)>,
+    facts: Vec<(&'static str, String)>,
+    body: String,
+    scroll: Scroll,
+    scope: &'static Scope,
+    form_for_action: FormForAction,
+}
+
+impl DetailScreen {
+    /// Creates the screen from (label, value) pairs and the text to show below them.
+    pub fn new(title: &str, facts: Vec<(&'static str, String)>, body: String) -> Self {
+        Self {
+            title: title.to_owned(),
+            times: Vec::new(),
+            facts,
+            body,
+            scroll: Scroll::default(),
+            scope: &DETAIL_SCOPE,
+            form_for_action: Box::new(|_| None),
+        }
+    }
+
+    /// Enables the actions in `scope`. If `form_for_action` returns a form for an action, that form replaces this
+    /// screen.
+    #[must_use]
+    pub fn with_actions(
+        self,
+        scope: &'static Scope,
+        form_for_action: impl Fn(&Action) -> Option<FormScreen> + 'static,
+    ) -> Self {
+        Self { scope, form_for_action: Box::new(form_for_action), ..self }
+    }
+
+    /// Adds a labelled timestamp, shown above the other values.
+    #[must_use]
+    pub fn with_time(mut self, label: &'static str, ms: i64) -> Self {
+        self.times.push((label, ms));
+        self
+    }
+}
+
+impl Screen<Instructor> for DetailScreen {
+    fn scope(&self) -> &'static Scope {
+        self.scope
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.title.to_lowercase()
+    }
+
+    fn opened(&mut self, _cx: &mut Cx<'_>) {}
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
+        match (self.form_for_action)(action) {
+            Some(form) => cx.replace(form),
+            None => return self.scroll.act(action),
+        }
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
+        self.scroll.mouse(event);
+    }
+
+    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, &self.title, true);
+        let ctx = canvas.ctx;
+        let width = usize::from(inner.width);
+        let mut lines: Vec<Line<'static>> = Vec::new();
+        let times = self.times.iter().map(|(label, ms)| (*label, labels::date_and_distance(*ms, ctx)));
+        for (label, value) in times.chain(self.facts.iter().cloned()) {
+            let mut rest = text::wrap(&text::clean_body(&value), width.saturating_sub(11).max(1)).into_iter();
+            lines.push(labels::labelled_value(label, rest.next().unwrap_or_default(), ctx));
+            lines.extend(rest.map(|line| labels::labelled_value("", line, ctx)));
+        }
+        if !self.body.is_empty() {
+            lines.push(Line::default());
+            lines.extend(text::wrap(&text::clean_body(&self.body), width).into_iter().map(Line::from));
+        }
+        self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
+    }
+}

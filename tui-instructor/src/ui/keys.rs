@@ -1,0 +1,166 @@
+//! The actions and key bindings that several features share.
+
+use lectern_tui_kit::action::{
+    Action, EDITING, FORM, Group, LIST, NEXT_FIELD, PREVIOUS_FIELD, READER_MOVES, ROWS, SEND, Scope,
+};
+use lectern_tui_kit::shared::{discussion, search};
+use lectern_tui_kit::widgets::file_picker::PICKER;
+
+/// Filters a list of students by course section. Each press selects the next section, and finally all students again.
+pub const SECTION_FILTER: Action =
+    Action::new("section", &["v"], "section", "Show only the next section, or all students.").in_bar();
+pub const BY_SECTION: Group = Group { name: "by-section", title: "Sections", actions: &[SECTION_FILTER] };
+/// Opens the live view of a quiz.
+pub const LIVE_QUIZ: Action =
+    Action::new("live", &["Z"], "watch quiz", "Watch a quiz or exam: who has started, and their time left.");
+/// One action per tab of the course screen. The keys 1 to 8 switch to these tabs.
+pub const SECTIONS: [Action; 8] = [
+    Action::new("assignments", &["1"], "assignments", "Assignments of the course."),
+    Action::new("people", &["2"], "people", "People of the course."),
+    Action::new("materials", &["3"], "materials", "Materials of the course."),
+    Action::new("threads", &["4"], "threads", "Questions and answers."),
+    Action::new("announcements", &["5"], "announcements", "Announcements to the course."),
+    Action::new("gradebook", &["6"], "gradebook", "All grades of the course."),
+    Action::new("requests", &["7"], "requests", "Work that students sent after an assignment closed."),
+    Action::new("audit", &["8"], "audit", "Changes to grades, dates and settings of the course."),
+];
+/// Switches to the next tab of the course screen.
+pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next tab", "Go to the next tab.");
+/// Switches to the previous tab of the course screen.
+pub const PREVIOUS_SECTION: Action =
+    Action::new("previous-section", &["shift-tab"], "previous tab", "Go to the previous tab.");
+/// Opens the course settings.
+pub const COURSE_SETTINGS: Action = Action::new(
+    "settings",
+    &["S"],
+    "settings",
+    "Change the course's title, term and time zone; publish or complete it.",
+);
+/// Opens the list of cluster outages.
+pub const OUTAGES: Action =
+    Action::new("outages", &["O"], "outages", "Show outages of the server, and extend the dates that they affected.");
+pub const COURSE: Group = Group {
+    name: "course",
+    title: "Tabs of a course",
+    actions: &[
+        SECTIONS[0],
+        SECTIONS[1],
+        SECTIONS[2],
+        SECTIONS[3],
+        SECTIONS[4],
+        SECTIONS[5],
+        SECTIONS[6],
+        SECTIONS[7],
+        NEXT_SECTION,
+        PREVIOUS_SECTION,
+        COURSE_SETTINGS,
+        OUTAGES,
+        search::SEARCH_COURSE,
+    ],
+};
+/// Publishes or hides the selected assignment.
+pub const PUBLISH: Action =
+    Action::new("publish", &["p"], "publish/hide", "Publish the selected assignments, or hide them from students.")
+        .in_bar();
+/// Key bindings for a course's threads tab.
+pub const THREADS_SCOPE: Scope =
+    Scope { name: "threads", title: "Course: threads", groups: &[&discussion::THREADS, &BY_SECTION, &COURSE, &LIST] };
+
+/// Key bindings for a course's announcements tab.
+pub const ANNOUNCEMENTS_SCOPE: Scope = Scope {
+    name: "announcements",
+    title: "Course: announcements",
+    groups: &[&discussion::STAFF_ANNOUNCEMENTS, &BY_SECTION, &COURSE, &LIST],
+};
+
+/// Selects or unselects a row, for an action on several rows.
+pub const SELECT_ROW: Action =
+    Action::new("select", &["space"], "select", "Select the row, or unselect it. Esc unselects all rows.").in_bar();
+/// Opens the selected student's page.
+pub const STUDENT_PAGE: Action =
+    Action::new("student", &["I"], "student", "Show the student's grades, extensions, late days and questions.")
+        .in_bar();
+/// Excuses students from work.
+pub const EXCUSE: Action =
+    Action::new("excuse", &["-"], "excuse", "Excuse the selected work, so that it doesn't count.").in_bar();
+/// Selects the gradebook's first column.
+pub const FIRST_COLUMN: Action = Action::new("first-column", &["0"], "first column", "Go to the first column.");
+/// Selects the gradebook's last column.
+pub const LAST_COLUMN: Action = Action::new("last-column", &["$"], "last column", "Go to the last column.");
+/// Moves left by the width of the screen.
+pub const PAGE_LEFT: Action = Action::new("page-left", &["["], "page left", "Move left by a page.");
+/// Moves right by the width of the screen.
+pub const PAGE_RIGHT: Action = Action::new("page-right", &["]"], "page right", "Move right by a page.");
+/// Focuses the next panel.
+pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");
+/// Selects the previous assignment column.
+pub const LEFT: Action = Action::new("left", &["h", "left"], "previous column", "Move left.");
+/// Selects the next assignment column.
+pub const RIGHT: Action = Action::new("right", &["l", "right"], "next column", "Move right.");
+/// Gives the selected student different dates or more attempts, or excuses the student from the assignment.
+pub const OVERRIDE: Action = Action::new(
+    "override",
+    &["o"],
+    "extend, excuse",
+    "Give the selected students other dates, more attempts or more quiz time, or excuse one.",
+)
+.in_bar();
+/// Explains the selected student's course grade.
+pub const EXPLAIN_GRADE: Action =
+    Action::new("explain", &["W"], "explain grade", "Show how the student's course grade is calculated.");
+/// Permanently deletes the selected course. A course with submissions is completed instead.
+pub const DELETE_COURSE: Action = Action::new(
+    "delete-course",
+    &["X"],
+    "delete course …",
+    "Delete the selected course. A course with submissions is completed instead.",
+);
+/// Adds an item to the current list.
+pub const ADD: Action = Action::new("add", &["a"], "add", "Add an item to this list.").in_bar();
+/// Edits the selected item.
+pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Edit the selected item.").in_bar();
+/// Deletes the selected item.
+pub const DELETE: Action = Action::new("delete", &["x", "delete"], "delete", "Delete the selected item.").in_bar();
+/// Opens the file picker, as an alternative to typing a path.
+pub const PICK_FILE: Action =
+    Action::new("pick", &["ctrl-o"], "choose file", "Choose a file on this computer.").in_bar().in_text();
+const PICK_FILE_GROUP: Group = Group { name: "picks", title: "Files", actions: &[PICK_FILE] };
+/// Saves a form.
+pub const SAVE_FORM: Action = Action { label: "save", help: "Save the form.", ..SEND };
+const SAVING: Group = Group { actions: &[SAVE_FORM, NEXT_FIELD, PREVIOUS_FIELD], ..FORM };
+/// Key bindings for forms.
+pub const FORM_SCOPE: Scope = Scope { name: "form", title: "Forms", groups: &[&SAVING, &EDITING] };
+
+/// Key bindings for forms that have a file field.
+pub const FILE_FORM_SCOPE: Scope =
+    Scope { name: "file-form", title: "Forms with a file", groups: &[&SAVING, &PICK_FILE_GROUP, &EDITING] };
+
+/// Key bindings for the file picker.
+pub const PICKER_SCOPE: Scope = Scope { name: "picker", title: "Choosing a file", groups: &[&PICKER] };
+
+/// Saves the changes shown in the import preview.
+pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "apply", "Save the changes that are shown.").in_bar();
+const IMPORTING: Group = Group { name: "preview", title: "Import", actions: &[APPLY] };
+/// Key bindings for the import preview.
+pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Import: preview", groups: &[&IMPORTING, &ROWS] };
+
+/// Key bindings for the detail view of one item, such as a late-work request or an audit entry.
+pub const DETAIL_SCOPE: Scope = Scope { name: "detail", title: "Details", groups: &[&READER_MOVES] };
+
+/// Imports people from CSV files, after a preview.
+pub const IMPORT: Action =
+    Action::new("import", &["i"], "import", "Import people from CSV files or workbooks. You see the changes first.")
+        .in_bar();
+/// Copies the selected code to the clipboard.
+pub const COPY_CODE: Action =
+    Action::new("copy-code", &["Y"], "copy", "Copy the selected code to the clipboard.").in_bar();
+/// Toggles between showing only undecided late-work requests and showing all of them.
+pub const PENDING_ONLY: Action =
+    Action::new("pending-only", &["."], "open only", "Show only requests to decide, or all.").in_bar();
+/// Opens the course's regrade requests.
+pub const REGRADES: Action = Action::new("regrades", &["R"], "regrades", "Show regrade requests.").in_bar();
+/// Opens the builder.
+pub const BUILD: Action =
+    Action::new("build", &["B"], "build", "Edit the task, rubric, tests and questions on one page.").in_bar();
+/// Opens the TOML in the user's editor.
+pub const EDIT_TOML: Action = Action::new("edit-toml", &["E"], "edit as TOML", "Edit this as TOML in your own editor.");

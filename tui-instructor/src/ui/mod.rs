@@ -1,0 +1,18 @@
+//! The forms, lists and wording that several features use.
+
+pub mod charts;
+pub mod dates;
+pub mod detail;
+pub mod editor;
+pub mod fields;
+pub mod form;
+pub mod grid;
+pub mod import;
+pub mod keys;
+pub mod labels;
+pub mod names;
+pub mod pick;
+pub mod private_files;
+pub mod section_filter;
+pub mod table_file;
+pub mod writing;
