@@ -3,10 +3,71 @@
 
 use std::fs;
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lectern_platform::fs::{create_private_dir, private_options};
+use lectern_session::{Change, Error, Session};
+use lectern_tui_kit::files::expand_tilde;
 use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::form::{FieldError, FormScreen};
+use super::import::Import;
+use super::table_file::Export;
+use crate::app::{Cx, Job};
+
+/// Writes a new file that only the user can read. The output is its absolute path.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SaveFile {
+    /// The file to create.
+    pub path: PathBuf,
+    /// Its contents.
+    pub bytes: Vec<u8>,
+}
+
+impl Change for SaveFile {
+    type Output = PathBuf;
+
+    async fn apply(self, _session: &Session) -> lectern_session::Result<PathBuf> {
+        write(&self.path, &self.bytes).map_err(|failure| Error::local_file(failure.message))?;
+        Ok(std::path::absolute(&self.path).unwrap_or(self.path))
+    }
+}
+
+impl Import for SaveFile {
+    const TITLE: &str = "export";
+
+    fn finished(path: PathBuf, cx: &mut Cx<'_>) {
+        report(&path, None, cx);
+    }
+}
+
+/// Returns the job that saves a file and says where it is, followed by `warning`.
+pub fn save(file: SaveFile, warning: Option<String>) -> Job {
+    Job::change(file, |path, cx| report(&path, warning, cx))
+}
+
+fn report(path: &Path, warning: Option<String>, cx: &mut Cx<'_>) {
+    let notice = format!("Saved as {}; only you can read it.", path.display());
+    match warning {
+        Some(warning) => cx.toast(Tone::Plain, format!("{notice} {warning}")),
+        None => cx.toast(Tone::Good, notice),
+    }
+}
+
+/// Builds a form that asks for a file name, and writes a table to that file as CSV or as a workbook.
+pub fn save_as(title: &str, suggestion: &str, kind: Export, csv: Vec<u8>, warning: Option<String>) -> FormScreen {
+    let field = Field::text("path", "File").value(suggestion).required().hint("A new .csv or .xlsx file.");
+    let repeated = warning.clone();
+    FormScreen::new(title, "this", Form::new([field]), move |form| {
+        let path = expand_tilde(form.text("path").as_ref());
+        let bytes =
+            kind.encode(&csv, &path).map_err(|error| FieldError { field: "path", message: error.to_string() })?;
+        Ok(save(SaveFile { path, bytes }, repeated.clone()))
+    })
+    .warning(warning)
+}
 
 /// Writes a new file that only the user can read. Fails if the file already exists.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {

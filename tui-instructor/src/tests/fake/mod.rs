@@ -85,6 +85,7 @@ pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructo
 const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
+    call.change(|file: &crate::ui::private_files::SaveFile| file.path.clone());
     call.query(|_: &crate::people::roster::Roster| fake.if_busy(|| people(fake.students)));
     call.query(|_: &crate::results::policy::Policy| fake.if_busy(policy));
     call.query(|_: &crate::courses::course::Course| course());
