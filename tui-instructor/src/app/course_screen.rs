@@ -19,19 +19,18 @@ use lectern_tui_kit::text;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
-use crate::admin::audit::screen::Audit;
+use crate::admin::audit;
 use crate::app::effects::Message;
 use crate::app::model::{Cache, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::assignment::screen::Assignments;
-use crate::courses::course;
-use crate::courses::materials::screen::Materials;
+use crate::courses::{course, materials};
 use crate::deadlines::late_work::screen::Requests;
 use crate::deadlines::outages::screen::Outages;
 use crate::legacy::listing::screen_of;
 use crate::legacy::section_filter::BySection;
-use crate::people::roster::screen::People;
+use crate::people::roster;
 use crate::results::gradebook::screen::GradebookSection;
 use crate::ui::keys::{
     ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE,
@@ -134,8 +133,8 @@ impl CourseScreen {
         let id = model.course_id(slug).map(ToOwned::to_owned);
         match section {
             Section::Assignments => Box::new(ListingScreen::new(BySection::new(Assignments::new(slug), slug))),
-            Section::People => Box::new(screen_of(People { course: slug.to_owned() })),
-            Section::Materials => Box::new(screen_of(Materials { course: slug.to_owned() })),
+            Section::People => Box::new(roster::screen::list(slug)),
+            Section::Materials => Box::new(materials::screen::list(slug)),
             Section::Threads => Box::new(ListingScreen::new(BySection::new(
                 Threads::new(slug, id, Role::Staff, &THREADS_SCOPE).open_only(self.open_threads_only),
                 slug,
@@ -146,7 +145,7 @@ impl CourseScreen {
             ))),
             Section::Gradebook => Box::new(GradebookSection::new(slug)),
             Section::Requests => Box::new(screen_of(Requests::new(slug))),
-            Section::Audit => Box::new(screen_of(Audit { course: slug.to_owned() })),
+            Section::Audit => Box::new(audit::screen::list(slug)),
         }
     }
 

@@ -15,7 +15,8 @@ use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
 use crate::grading::{comments, graders, grades, offline, regrades, rubrics, similar, submissions};
 use crate::messages::{announcements, threads};
-use crate::people::{join_codes, roster, sections, teams};
+use crate::people::roster::args::RosterCommand;
+use crate::people::{join_codes, roster, sections, student, teams};
 use crate::quizzes::{bank, mastery, quiz};
 use crate::results::{formulas, gradebook, groups, policy};
 
@@ -33,6 +34,10 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Account(command) => accounts::command::run(command, &session).await,
         Command::Gate(command) => lectern_cli::account::ssh::gate(command, &session).await,
         Command::Course(command) => Box::pin(course::command::run(command, &session)).await,
+        Command::Roster(RosterCommand::Show { course, user }) => student::command::show(&course, &user, &session).await,
+        Command::Roster(RosterCommand::Excuse { course, users, preview }) => {
+            student::command::excuse(&course, &users, preview, &session).await
+        }
         Command::Roster(command) => roster::command::run(command, &session).await,
         Command::Section(command) => sections::command::run(command, &session).await,
         Command::JoinCode(command) => join_codes::command::run(command, &session).await,

@@ -1,6 +1,8 @@
 //! The destinations of the finder: courses, their screens, assignments, materials and people.
 
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::shared::SharedScreens;
@@ -11,10 +13,9 @@ use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
 use lectern_tui_kit::text;
 
-use crate::admin::accounts::screen::Accounts;
-use crate::admin::audit::screen::Audit;
+use crate::admin::{accounts, audit};
+use crate::app::Job;
 use crate::app::course_screen::{CourseScreen, Section};
-use crate::app::effects::{Effect, Read};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment;
@@ -24,18 +25,18 @@ use crate::deadlines::late_rules::balances::Balances;
 use crate::deadlines::late_rules::screen::LateRuleList;
 use crate::deadlines::outages::screen::Outages;
 use crate::grading::regrades::screen::Regrades;
-use crate::home::waiting::WorkToGrade;
+use crate::home::waiting;
 use crate::legacy::listing::screen_of;
-use crate::people::roster::command::section_of;
+use crate::people::roster::Roster;
 use crate::people::student::screen::StudentScreen;
-use crate::people::teams::screen::TeamSets;
-use crate::people::{join_codes, roster};
+use crate::people::{join_codes, roster, teams};
 use crate::quizzes::bank::screen::BankScreen;
 use crate::quizzes::mastery::screen::Topics;
 use crate::results::final_grades::screen::FinalGradesScreen;
 use crate::results::formulas::screen::Formulas;
 use crate::results::gradebook::statistics::StatisticsScreen;
 use crate::results::groups::screen::Groups;
+use crate::results::policy;
 use crate::ui::labels;
 
 pub const ASSIGNMENT: &str = "assignment";
@@ -75,19 +76,58 @@ const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("Statistics", "histogram distribution", |course, cx| {
         cx.push(StatisticsScreen::new(AssignmentRef { course, assignment: String::new() }));
     }),
-    ("Teams", "groups", |course, cx| cx.push(screen_of(TeamSets { course }))),
+    ("Teams", "groups", |course, cx| cx.push(teams::screen::list(&course))),
     ("Join codes", "enrol", |course, cx| cx.push(join_codes::screen::list(&course))),
     ("Topics", "mastery difficult", |course, cx| cx.push(screen_of(Topics { course }))),
     ("Outages", "server down", |course, cx| cx.push(screen_of(Outages { course }))),
 ];
 
+/// What the finder offers of a course.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Directory {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Directory {
+    type Output = Contents;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let roster = Roster::of(&self.course);
+        let materials = v1::ListMaterialsRequest { course: self.course.clone(), ..Default::default() };
+        let assignments = assignment::Assignments { course: self.course.clone() };
+        let (people, materials, assignments) =
+            tokio::try_join!(roster.run(session), session.list(materials), assignments.run(session))?;
+        Ok(Contents { people, materials, assignments })
+    }
+}
+
+/// The result of [`Directory`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Contents {
+    /// The people whom the user can see.
+    pub people: Vec<v1::Enrollment>,
+    /// The materials, in course order.
+    pub materials: Vec<v1::Material>,
+    /// The assignments, in the order of their due dates.
+    pub assignments: Vec<v1::Assignment>,
+}
+
 /// Starts loading the people, materials, assignments and groups of the current courses.
 pub fn load(cx: &mut Cx<'_>) {
     let rows = cx.model.cache.home.as_ref().map(|home| courses::rows(home, false)).unwrap_or_default();
     for course in rows.iter().filter_map(CourseRow::course).take(MAX_COURSES) {
-        cx.run(Effect::Read(Read::Directory(course.slug.clone())));
-        cx.run(Effect::Read(Read::Agenda(course.slug.clone())));
-        cx.run(Effect::Read(Read::Policy(course.slug.clone())));
+        let slug = course.slug.clone();
+        let job = Job::query(Directory { course: slug.clone() }, |found, cx| {
+            if cx.model.account.signed_in {
+                cx.model.cache.people.insert(slug.clone(), found.people);
+                cx.model.cache.materials.insert(slug.clone(), found.materials);
+                cx.model.cache.assignments.insert(slug, found.assignments);
+            }
+        });
+        cx.start_for_model(job.quiet());
+        policy::load(&course.slug, cx);
     }
 }
 
@@ -115,8 +155,8 @@ fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {
 }
 
 fn person_place(course: &str, member: &v1::Enrollment) -> Place {
-    let (person, section) = (member.person.as_ref(), section_of(member));
-    let kind = if roster::screen::has_page(member) { STUDENT } else { PERSON };
+    let (person, section) = (member.person.as_ref(), roster::section_of(member));
+    let kind = if roster::has_page(member) { STUDENT } else { PERSON };
     let id = if member.sis_user_id.is_empty() { String::new() } else { format!("id {}", member.sis_user_id) };
     let facts = [labels::role(member.r#type()).to_owned(), section, id, member.email.clone()];
     Place::new(format!("{course}/{}", labels::username(person)), labels::name(person), kind)
@@ -189,15 +229,13 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
         }
         (PERSON, _) => cx.push(CourseScreen::new(course, Section::People)),
         (_, "to-grade") => {
-            let home = cx.model.cache.home.iter();
-            let courses = home.flat_map(|home| &home.courses).map(|course| course.slug.clone()).collect();
-            cx.push(screen_of(WorkToGrade { courses }));
+            cx.push(waiting::list(cx.model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default()));
         }
         (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
         (_, "courses") => cx.push(screen_of(Courses)),
-        (_, "accounts") => cx.push(screen_of(Accounts)),
-        (_, "audit") => cx.push(screen_of(Audit { course: String::new() })),
+        (_, "accounts") => cx.push(accounts::screen::list()),
+        (_, "audit") => cx.push(audit::screen::list("")),
         _ => cx.push(SearchScreen::new("")),
     }
 }

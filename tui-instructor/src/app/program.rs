@@ -13,8 +13,7 @@ use lectern_tui_kit::shared::{self, SharedScreens, account};
 use lectern_tui_kit::{placeholders, text};
 
 use super::keys::SCOPES;
-use crate::admin::codes::screen::CodesScreen;
-use crate::app::effects::{Effect, Env, Made, Message, Read};
+use crate::app::effects::{Effect, Env, Message, Read};
 use crate::app::model::{AssignmentRef, Model, WorkRef};
 use crate::app::{effects, places};
 use crate::grading::marking::grade_drafts;
@@ -51,10 +50,6 @@ impl Program for Instructor {
         match message {
             // Ignore shared messages after sign-out, since they come from streams that are shutting down.
             Message::Shared(message) if cx.model.account.signed_in => shared::received(&message, cx),
-            Message::Me(Ok(me)) => {
-                cx.set_cluster_time(me.now_ms);
-                cx.model.me = me.user;
-            }
             Message::Work(work_ref, result) => {
                 if cx.model.grading.finish_load(&work_ref, request, result) {
                     ensure_work_loaded(&work_ref, cx);
@@ -90,13 +85,6 @@ impl Program for Instructor {
                 }
                 persist_drafts(&line_ref.work_ref.hw, cx);
             }
-            Message::Directory(course, Ok(directory)) if cx.model.account.signed_in => {
-                cx.model.cache.people.insert(course.clone(), directory.people);
-                cx.model.cache.materials.insert(course, directory.materials);
-            }
-            Message::Agenda(course, Ok(agenda)) if cx.model.account.signed_in => {
-                cx.model.cache.assignments.insert(course, agenda.assignments);
-            }
             Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
             Message::Marks(work_ref, Ok(answer)) => cx.model.grading.update_marks(&work_ref, &answer),
             Message::Rubric(hw, Ok(rubric)) => cx.model.grading.set_rubric(&hw, rubric),
@@ -112,14 +100,6 @@ impl Program for Instructor {
                     Tone::Bad,
                     format!("The last change was not saved: {}", placeholders::failure_message(&failure)),
                 );
-            }
-            // The cluster returns one-time codes only once, so show them no matter which screen is open.
-            Message::Changed(Ok(made)) if cx.model.account.signed_in => {
-                if let Made::IssueCodes(answer) = *made
-                    && !answer.codes.is_empty()
-                {
-                    cx.push(CodesScreen::from_response(answer));
-                }
             }
             _ => {}
         }

@@ -28,10 +28,9 @@ use crate::grading::regrades::screen::Regrades;
 use crate::home::keys::SIGN_OUT;
 use crate::legacy::import;
 use crate::legacy::listing::screen_of;
-use crate::people::join_codes;
 use crate::people::roster::keys::CODES;
 use crate::people::student::keys::EXTRA_TIME;
-use crate::people::teams::screen::TeamSets;
+use crate::people::{join_codes, roster, teams};
 use crate::quizzes::bank::screen::BankScreen;
 use crate::quizzes::proctoring;
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
@@ -270,7 +269,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         "roster import {} --enrollments FILE",
         "upload enroll students people csv",
     )
-    .opens(|it, cx| cx.push(import::roster(&it.name))),
+    .opens(|it, cx| cx.push(roster::form::import(&it.name))),
     Task::new("Create sign-in codes", COURSE, "roster codes {} --output FILE", "activate login students")
         .opens(people)
         .then(&CODES),
@@ -278,7 +277,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         .opens(|it, cx| cx.push(join_codes::screen::list(&it.name)))
         .then(&ADD),
     Task::new("Create teams", COURSE, "team create {} NAME", "new add make groups partners pairs")
-        .opens(|it, cx| cx.push(screen_of(TeamSets { course: it.name.clone() })))
+        .opens(|it, cx| cx.push(teams::screen::list(&it.name)))
         .then(&ADD),
     Task::new("Edit or publish a course", COURSE, "course edit {}", "settings rename complete time zone")
         .then(&COURSE_SETTINGS),

@@ -2,8 +2,11 @@
 
 pub mod keys;
 mod overview;
+mod queries;
 mod summary;
 mod tasks;
+#[cfg(test)]
+pub mod tests;
 pub mod waiting;
 
 use std::cell::Cell;
@@ -14,6 +17,7 @@ use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
 use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -24,17 +28,16 @@ use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
 use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
 use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::{Constraint, Layout, Position, Rect};
 use ratatui::text::Line;
 
-use crate::admin::accounts::screen::Accounts;
-use crate::admin::audit::screen::Audit;
-use crate::app::course_screen::{CourseScreen, Section};
-use crate::app::effects::{Effect, Message, Read};
+use crate::admin::{accounts, audit};
+use crate::app::effects::{Effect, Message};
 use crate::app::model::{Cache, Model};
+use crate::app::open;
 use crate::app::program::{Cx, Instructor};
 use crate::courses::course;
 use crate::courses::course::screen::Courses;
@@ -44,11 +47,12 @@ use crate::home::keys::{
     ACCOUNTS, ALL_AUDIT, ALL_COURSES, CALENDAR, COPY_COURSE, HOME_SCOPE, NEW_COURSE, REQUESTS, SIGN_OUT, THREADS,
     WAITING,
 };
-use crate::home::waiting::WorkToGrade;
 use crate::legacy::listing::screen_of;
 use crate::ui::keys::{DELETE_COURSE, NEXT_PANEL, REGRADES};
 use crate::ui::labels;
 use overview::Overview;
+
+pub use queries::{Agenda, ChartData, Charts, Home, Me};
 
 /// Below this size, only the focused panel is shown.
 const MIN_SIZE: (u16, u16) = (60, 16);
@@ -71,7 +75,8 @@ impl Panel {
 
 /// The program's first screen.
 pub struct HomeScreen {
-    list: List<CourseRow, v1::GetHomeResponse>,
+    me: Live<Me>,
+    list: LiveTable<Home, CourseRow>,
     /// Whether past courses are shown. Shared with the closure that builds the rows.
     show_past: Rc<Cell<bool>>,
     invitation_reply: account::InvitationPrompt,
@@ -93,7 +98,8 @@ impl Default for HomeScreen {
         let show_past = Rc::new(Cell::new(false));
         let shared_show_past = Rc::clone(&show_past);
         Self {
-            list: List::with_rows(table, "your courses", move |home: &v1::GetHomeResponse| {
+            me: Live::new(Me),
+            list: LiveTable::with_rows(Home, table, "your courses", move |home: &v1::GetHomeResponse| {
                 courses::rows(home, shared_show_past.get())
             }),
             show_past,
@@ -108,10 +114,6 @@ impl Default for HomeScreen {
 }
 
 impl HomeScreen {
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::Home));
-    }
-
     /// Updates the other panels and the charts to match the listed courses and the selected course.
     fn update_overview(&mut self, cx: &mut Cx<'_>) {
         let courses: Vec<&v1::HomeCourse> = self.list.table().rows().iter().filter_map(CourseRow::course).collect();
@@ -152,7 +154,7 @@ impl HomeScreen {
 
     fn open_selected(&mut self, cx: &mut Cx<'_>) {
         match self.focus {
-            Panel::Courses => self.open(Section::Assignments, cx),
+            Panel::Courses => self.open(open::course, cx),
             Panel::Tasks => {
                 if let Some(task) = self.overview.tasks.selected() {
                     task.open(cx);
@@ -166,9 +168,10 @@ impl HomeScreen {
         }
     }
 
-    fn open(&mut self, section: Section, cx: &mut Cx<'_>) {
+    /// Opens the selected course with `open`, or else acts on the selected invitation or row of past courses.
+    fn open(&mut self, open: fn(&str, &mut Cx<'_>), cx: &mut Cx<'_>) {
         match self.list.selected() {
-            Some(CourseRow::Open(course)) => cx.push(CourseScreen::new(&course.slug, section)),
+            Some(CourseRow::Open(course)) => open(&course.slug, cx),
             Some(CourseRow::Past { .. }) => {
                 self.show_past.set(!self.show_past.get());
                 self.list.set_cached(self.list.value().cloned());
@@ -208,8 +211,7 @@ impl HomeScreen {
         let Some(home) = self.list.value() else {
             return cx.toast(Tone::Plain, "Your courses are not loaded yet.");
         };
-        let courses = home.courses.iter().map(|course| course.slug.clone()).collect();
-        cx.push(screen_of(WorkToGrade { courses }));
+        cx.push(waiting::list(&home.courses));
     }
 
     /// Returns the areas of the three panels and of the charts. Those that don't fit are empty.
@@ -294,20 +296,37 @@ impl Screen<Instructor> for HomeScreen {
         }
     }
 
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        let mut queries: Vec<&mut dyn LiveData<Instructor>> = vec![&mut self.me, &mut self.list];
+        queries.extend(self.overview.queries());
+        queries
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        if let Some(me) = self.me.arrived() {
+            cx.set_cluster_time(me.now_ms);
+            cx.model.me.clone_from(&me.user);
+        }
+        if let Some(home) = self.list.live().arrived() {
+            cx.set_cluster_time(home.now_ms);
+            cx.model.cache.home = Some(home.clone());
+        }
+        self.overview.answered(cx);
+        self.update_overview(cx);
+    }
+
     fn opened(&mut self, cx: &mut Cx<'_>) {
         if account::require_sign_in(cx) {
             return;
         }
         self.list.set_cached(cx.model.cache.home.clone());
         self.update_overview(cx);
-        cx.run(Effect::Read(Read::Me));
-        self.load(cx);
         cx.run(Effect::Follow);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
-        self.overview.reload(cx);
+        self.list.live().reload();
+        self.overview.reload();
         self.update_overview(cx);
     }
 
@@ -316,10 +335,10 @@ impl Screen<Instructor> for HomeScreen {
             OPEN => self.open_selected(cx),
             NEXT_PANEL => self.focus_on(self.focus as usize + 1, cx),
             THREADS => match self.selected_course().filter(|course| course.open_threads > 0) {
-                Some(course) => cx.push(CourseScreen::open_threads(&course.slug)),
-                None => self.open(Section::Threads, cx),
+                Some(course) => open::unanswered_threads(&course.slug, cx),
+                None => self.open(open::threads, cx),
             },
-            REQUESTS => self.open(Section::Requests, cx),
+            REQUESTS => self.open(open::late_work_requests, cx),
             REGRADES => {
                 if let Some(course) = self.course_for_regrades() {
                     cx.push(screen_of(Regrades::new(&course.slug)));
@@ -327,8 +346,8 @@ impl Screen<Instructor> for HomeScreen {
             }
             WAITING => self.open_work_to_grade(cx),
             ALL_COURSES => cx.push(screen_of(Courses)),
-            ACCOUNTS => cx.push(screen_of(Accounts)),
-            ALL_AUDIT => cx.push(screen_of(Audit { course: String::new() })),
+            ACCOUNTS => cx.push(accounts::screen::list()),
+            ALL_AUDIT => cx.push(audit::screen::list("")),
             NEW_COURSE => cx.push(course::form::create()),
             account::DECLINE => {
                 if let Some(invitation) = self.selected_invitation().cloned() {
@@ -358,11 +377,7 @@ impl Screen<Instructor> for HomeScreen {
                     yes: "sign out".into(),
                 });
             }
-            REFRESH => {
-                // Reload the account too, since its permissions may have changed.
-                cx.run(Effect::Read(Read::Me));
-                self.resumed(cx);
-            }
+            REFRESH => self.resumed(cx),
             _ => return self.act_in_panel(action, cx),
         }
         true
@@ -406,15 +421,6 @@ impl Screen<Instructor> for HomeScreen {
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
-            Message::Home(result) => {
-                if let Some(home) = self.list.finish(request, result) {
-                    cx.set_cluster_time(home.now_ms);
-                    cx.model.cache.home = Some(home.clone());
-                }
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
             Message::Shared(shared::Message::Account(account::Message::SignOutFinished(result)))
                 if request == self.sign_out_request =>
             {
@@ -428,15 +434,15 @@ impl Screen<Instructor> for HomeScreen {
             }
             Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
                 if self.invitation_reply.finish(request, answer, cx) {
-                    self.load(cx);
+                    self.list.live().reload();
                 }
             }
             Message::Paused => {
                 if self.overview.end_cooldown(cx) {
-                    self.load(cx);
+                    self.list.live().reload();
                 }
             }
-            other => self.overview.received(request, other, cx),
+            _ => {}
         }
         self.update_overview(cx);
     }
@@ -457,19 +463,12 @@ impl Screen<Instructor> for HomeScreen {
     }
 
     fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{
-            Account, Announcement, Assignment, Course, Enrollment, ExtensionRequest, Grade, Grading, ReadState,
-            Submission, Thread,
-        };
-        if concerns(change, None, &[Account]) {
-            cx.run(Effect::Read(Read::Me));
-        }
+        use v1::EventKind::{Assignment, Enrollment, ExtensionRequest, Grade, Grading, Submission};
         // The course list and the task list both show counts of pending work. Reload them together, on the overview's
         // cooldown, so that their numbers agree.
         let is_work = concerns(change, None, &[Assignment, Enrollment, ExtensionRequest, Grade, Grading, Submission]);
-        let has_reloaded = is_work && self.overview.reload_soon(cx);
-        if has_reloaded || concerns(change, None, &[Announcement, Course, Enrollment, ReadState, Thread]) {
-            self.load(cx);
+        if is_work && self.overview.reload_soon(cx) {
+            self.list.live().reload();
         }
     }
 

@@ -3,15 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::v1;
-use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::operation::{Live, LiveData, Ticket};
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::tasks::{self, Task};
-use crate::app::effects::{Charts, Effect, Message, Read};
+use super::{Agenda, ChartData, Charts};
+use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
-use crate::app::program::Cx;
+use crate::app::{Cx, Instructor};
 use crate::assignments::assignment;
 use crate::assignments::assignment::screen::due_at_ms;
 
@@ -30,13 +31,13 @@ pub struct Overview {
     pub assignments: Table<v1::Assignment>,
     /// The slug of the course that `assignments` shows.
     course: String,
-    /// For each course, the query that loads its assignments and counts its pending extension requests. Only the count
-    /// is kept here. The assignments are stored in the model's cache.
-    agendas: BTreeMap<String, LiveQuery<u32>>,
-    charts: BTreeMap<AssignmentRef, Result<Box<Charts>, Failure>>,
+    /// Each course's agenda. Its assignments are copied to the model's cache.
+    agendas: BTreeMap<String, Live<Agenda>>,
+    charts: BTreeMap<AssignmentRef, Result<ChartData, Failure>>,
     /// The assignments whose charts were requested since the last reload.
     fresh_charts: BTreeSet<AssignmentRef>,
-    is_loading_charts: bool,
+    /// The request for charts that is in flight, and its assignment.
+    loading_charts: Option<(AssignmentRef, Ticket<ChartData>)>,
     is_cooling_down: bool,
     /// Whether a reload was requested too soon after the previous one, and is waiting for the cooldown to end.
     is_stale: bool,
@@ -61,7 +62,7 @@ impl Default for Overview {
             agendas: BTreeMap::new(),
             charts: BTreeMap::new(),
             fresh_charts: BTreeSet::new(),
-            is_loading_charts: false,
+            loading_charts: None,
             is_cooling_down: false,
             is_stale: false,
         }
@@ -76,7 +77,7 @@ impl Overview {
         if !self.is_cooling_down {
             self.is_cooling_down = true;
             cx.request(Effect::Cooldown);
-            self.reload(cx);
+            self.reload();
         }
         !self.is_stale
     }
@@ -89,11 +90,14 @@ impl Overview {
     }
 
     /// Reloads the assignments now. The next call of `load_charts` reloads the charts.
-    pub fn reload(&mut self, cx: &mut Cx<'_>) {
+    pub fn reload(&mut self) {
         self.fresh_charts.clear();
-        for (course, agenda) in &mut self.agendas {
-            agenda.load(cx, Effect::Read(Read::Agenda(course.clone())));
-        }
+        self.agendas.values_mut().for_each(Live::reload);
+    }
+
+    /// Returns the courses' agendas, for the event loop to load.
+    pub fn queries(&mut self) -> impl Iterator<Item = &mut dyn LiveData<Instructor>> {
+        self.agendas.values_mut().map(|agenda| agenda as _)
     }
 
     /// Rebuilds the rows from the model, and loads the assignments of courses that are new in the list.
@@ -103,10 +107,9 @@ impl Overview {
         let mut all_tasks = Vec::new();
         for (index, course) in courses.iter().enumerate() {
             if is_wanted(index, &course.slug) && !self.agendas.contains_key(&course.slug) {
-                let agenda = self.agendas.entry(course.slug.clone()).or_default();
-                agenda.load(cx, Effect::Read(Read::Agenda(course.slug.clone())));
+                self.agendas.insert(course.slug.clone(), Live::new(Agenda { course: course.slug.clone() }));
             }
-            let time_requests = self.agendas.get(&course.slug).and_then(LiveQuery::value).copied().unwrap_or(0);
+            let time_requests = self.agendas.get(&course.slug).and_then(Live::value).map_or(0, |it| it.time_requests);
             let assignments = cx.model.cache.assignments.get(&course.slug).map(Vec::as_slice);
             if course.state() != v1::CourseState::Completed {
                 all_tasks.extend(tasks::of_course(course, assignments, time_requests, cx.now_ms));
@@ -141,7 +144,7 @@ impl Overview {
     }
 
     /// Returns an assignment's charts, or `None` if they aren't loaded yet.
-    pub fn charts(&self, assignment: &v1::Assignment) -> Option<&Result<Box<Charts>, Failure>> {
+    pub fn charts(&self, assignment: &v1::Assignment) -> Option<&Result<ChartData, Failure>> {
         self.charts.get(&assignment::screen::reference(assignment))
     }
 
@@ -149,36 +152,27 @@ impl Overview {
     /// charts is in flight.
     pub fn load_charts(&mut self, of_task: bool, cx: &mut Cx<'_>) {
         if let Some(hw) = self.charted(of_task).map(assignment::screen::reference)
-            && !self.is_loading_charts
+            && self.loading_charts.is_none()
             && self.fresh_charts.insert(hw.clone())
         {
-            self.is_loading_charts = true;
-            cx.request(Effect::Read(Read::Charts(hw)));
+            self.loading_charts = Some((hw.clone(), cx.fetch(Charts { hw })));
         }
     }
 
-    /// Handles the response to one of the overview's requests.
-    pub fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Agenda(course, result) => {
-                let Some(agenda) = self.agendas.get_mut(&course) else { return };
-                agenda.finish(request, result.as_ref().map(|it| it.time_requests).map_err(Clone::clone));
-                if agenda.is_stale() {
-                    agenda.load(cx, Effect::Read(Read::Agenda(course.clone())));
-                }
-                if let Ok(loaded) = result {
-                    cx.model.cache.assignments.insert(course, loaded.assignments);
-                }
+    /// Takes the agendas and charts that have arrived.
+    pub fn answered(&mut self, cx: &mut Cx<'_>) {
+        for (course, agenda) in &mut self.agendas {
+            if let Some(agenda) = agenda.arrived() {
+                cx.model.cache.assignments.insert(course.clone(), agenda.assignments.clone());
             }
-            Message::Charts(hw, result) => {
-                self.is_loading_charts = false;
-                // If a reload fails, keep the old charts, which are more useful than an error. The title line already
-                // tells the user when the server is down.
-                if result.is_ok() || !matches!(self.charts.get(&hw), Some(Ok(_))) {
-                    self.charts.insert(hw, result);
-                }
-            }
-            _ => {}
+        }
+        if let Some(result) = self.loading_charts.as_mut().and_then(|(_, ticket)| ticket.take())
+            && let Some((hw, _)) = self.loading_charts.take()
+            // If a reload fails, keep the old charts, which are more useful than an error. The title line already tells
+            // the user when the server is down.
+            && (result.is_ok() || !matches!(self.charts.get(&hw), Some(Ok(_))))
+        {
+            self.charts.insert(hw, result);
         }
     }
 }

@@ -9,7 +9,7 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use crate::app::effects::Charts;
+use super::ChartData;
 use crate::assignments::assignment;
 use crate::ui::{charts, labels};
 
@@ -24,7 +24,7 @@ const MIN_WIDTH_FOR_BARS: u16 = 26;
 /// loading.
 pub fn view(
     assignment: &v1::Assignment,
-    data: Option<&Result<Box<Charts>, Failure>>,
+    data: Option<&Result<ChartData, Failure>>,
     area: Rect,
     canvas: &mut Canvas<'_>,
 ) {
@@ -154,7 +154,7 @@ fn view_tests(activity: &v1::GetActivityResponse, area: Rect, canvas: &mut Canva
     canvas.lines(below(area), activity.failed_tests.iter().map(line));
 }
 
-fn plain_lines(assignment: &v1::Assignment, data: &Charts, ctx: &RenderContext) -> Vec<String> {
+fn plain_lines(assignment: &v1::Assignment, data: &ChartData, ctx: &RenderContext) -> Vec<String> {
     let activity = data.activity.as_ref();
     let days = activity.map(|activity| per_day(&activity.submitted_at_ms, PLAIN_DAYS, ctx)).unwrap_or_default();
     let days = days.iter().filter(|(_, count)| *count > 0).map(|(day, count)| format!("{}: {count}", day_label(*day)));

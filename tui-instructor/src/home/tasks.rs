@@ -6,8 +6,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
-use crate::app::course_screen::{CourseScreen, Section};
-use crate::app::program::Cx;
+use crate::app::{Cx, open};
 use crate::deadlines::extensions::requests::TimeRequests;
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
@@ -64,12 +63,12 @@ impl Task {
         let course = &self.course;
         match (self.kind, self.assignment.clone()) {
             (Kind::Extensions, _) => cx.push(screen_of(TimeRequests::new(course))),
-            (Kind::LateWork, _) => cx.push(CourseScreen::new(course, Section::Requests)),
-            (Kind::Threads, _) => cx.push(CourseScreen::open_threads(course)),
+            (Kind::LateWork, _) => open::late_work_requests(course, cx),
+            (Kind::Threads, _) => open::unanswered_threads(course, cx),
             (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
             (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment)),
-            _ => cx.push(CourseScreen::new(course, Section::Assignments)),
+            _ => open::course(course, cx),
         }
     }
 }

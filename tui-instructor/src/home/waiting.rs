@@ -1,32 +1,55 @@
 //! The list of work to grade across all of the user's courses.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::Scope;
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::widgets::list::List;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::WAITING_SCOPE;
-use crate::app::effects::{Effect, Message, Read};
-use crate::app::program::Cx;
+use crate::app::{Cx, Instructor, Rows};
 use crate::assignments::assignment;
+use crate::assignments::assignment::Assignments;
 use crate::grading::marking::queue::QueueScreen;
-use crate::legacy::listing::{Listing, Rows};
 use crate::ui::labels;
 
-/// The list of assignments that have ungraded submissions.
+/// The assignments that have ungraded submissions.
+#[derive(Clone, Debug, PartialEq)]
 pub struct WorkToGrade {
     /// The slugs of the courses to include.
     pub courses: Vec<String>,
 }
 
-impl Listing for WorkToGrade {
-    type Row = v1::Assignment;
-    type Value = Vec<v1::Assignment>;
+impl Query for WorkToGrade {
+    type Output = Vec<v1::Assignment>;
+    const EVENTS: &[EventKind] = &[EventKind::Submission, EventKind::Grade];
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Submission, v1::EventKind::Grade];
-    const NO_SELECTION_MESSAGE: &'static str = "No work needs a grade.";
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let mut all = Vec::new();
+        for course in &self.courses {
+            all.extend(Assignments { course: course.clone() }.run(session).await?);
+        }
+        all.retain(|it| it.counts.is_some_and(|counts| counts.needs_grading > 0));
+        Ok(all)
+    }
+}
+
+/// Returns the screen that lists the work to grade in these courses.
+pub fn list(courses: &[v1::HomeCourse]) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List(WorkToGrade { courses: courses.iter().map(|course| course.slug.clone()).collect() }))
+}
+
+struct List(WorkToGrade);
+
+impl Listing<Instructor> for List {
+    type Row = v1::Assignment;
+    type Query = WorkToGrade;
+
+    const NO_SELECTION_MESSAGE: &str = "No work needs a grade.";
 
     fn scope(&self) -> &'static Scope {
         &WAITING_SCOPE
@@ -34,7 +57,7 @@ impl Listing for WorkToGrade {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Assignment| format!("{}/{}", it.course_slug, it.slug);
-        List::new(Table::new(columns(), key, Self::NO_SELECTION_MESSAGE), "the work to grade")
+        LiveTable::new(self.0.clone(), Table::new(columns(), key, Self::NO_SELECTION_MESSAGE), "the work to grade")
     }
 
     fn title(&self) -> String {
@@ -45,19 +68,8 @@ impl Listing for WorkToGrade {
         "Work to grade".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        None
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Waiting(self.courses.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Waiting(assignments) = message { Some(assignments) } else { None }
-    }
-
-    fn open(&self, assignment: &v1::Assignment, cx: &mut Cx<'_>) -> bool {
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let (OPEN, Some(assignment)) = (*action, rows.selected()) else { return false };
         cx.push(QueueScreen::new(assignment.clone()).ungraded_only());
         true
     }

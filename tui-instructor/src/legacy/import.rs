@@ -26,64 +26,11 @@ use crate::courses::course;
 use crate::ui::fields::split_commas;
 use crate::ui::keys::{APPLY, IMPORT_SCOPE};
 
+pub use crate::people::roster::form::import as roster; // MOVED
+
 /// The height of the selected row's reason, below the table.
 const REASON_ROWS: u16 = 4;
 const PREVIEW_NOTE: &str = "You see the changes before they are saved.";
-
-/// Builds the form for importing a roster. If `course` is empty, the import covers every course named in the files.
-pub fn roster(course: &str) -> FormScreen {
-    let mut fields = vec![
-        Field::paths("enrollments", "Enrolments")
-            .required()
-            .hint("Canvas's enrollments.csv, a zip of its SIS files, or a class list"),
-        Field::paths("users", "Accounts").hint("CSV of new people: user_id, login_id, full_name, email"),
-    ];
-    if course.is_empty() {
-        fields.push(Field::text("term", "Term").hint("the term of the courses that the files name by code"));
-    }
-    fields.push(Field::toggle("remove", "Remove missing").hint("removes students who are not in the files"));
-    let title = format!("Import people into {}", if course.is_empty() { "many courses" } else { course });
-    let course = course.to_owned();
-    FormScreen::new(title, "this", Form::new(fields), move |form| {
-        let term = if course.is_empty() { form.text("term") } else { String::new() };
-        let enrollments = one_path(form, "enrollments")?;
-        let users = if form.text("users").is_empty() { None } else { Some(one_path(form, "users")?) };
-        Ok(FormAction::Preview(ImportFiles::Roster {
-            course: course.clone(),
-            term,
-            enrollments,
-            users,
-            remove_missing: form.toggle("remove"),
-        }))
-    })
-    .file_fields(&["enrollments", "users"])
-    .note(PREVIEW_NOTE)
-}
-
-/// Builds the form for importing accounts from a CSV file.
-pub fn accounts() -> FormScreen {
-    let hint = "CSV or workbook with the columns user_id, login_id, full_name, email, as in Canvas";
-    let form = Form::new([Field::paths("users", "Accounts").required().hint(hint)]);
-    FormScreen::new("Import accounts", "this", form, |form| {
-        Ok(FormAction::Preview(ImportFiles::Accounts(one_path(form, "users")?)))
-    })
-    .file_fields(&["users"])
-    .note(PREVIEW_NOTE)
-}
-
-/// Builds the form that imports teams from a CSV file into a team set.
-pub fn teams(course: &str, set: &str) -> FormScreen {
-    let hint = "CSV or workbook with the columns team and user_id or login_id";
-    let form = Form::new([Field::paths("teams", "Teams").required().hint(hint)]);
-    let (course, team_set) = (course.to_owned(), set.to_owned());
-    FormScreen::new(format!("Import teams into {set}"), "this", form, move |form| {
-        let (course, team_set) = (course.clone(), team_set.clone());
-        Ok(FormAction::Preview(ImportFiles::Teams { course, team_set, file: one_path(form, "teams")? }))
-    })
-    .file_fields(&["teams"])
-    .note("Students who are not in the file keep their team.")
-    .note(PREVIEW_NOTE)
-}
 
 /// Builds the form for importing questions from a QTI or GIFT file into the question bank.
 pub fn items(course: &str) -> FormScreen {

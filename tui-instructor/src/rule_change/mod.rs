@@ -22,8 +22,8 @@ use lectern_session::args::AssignmentRef;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 
-pub use args::ConsentArgs;
-pub use command::{Reviewed, apply, apply_all};
+pub use args::{ConsentArgs, ImportArgs};
+pub use command::{Reviewed, apply, apply_all, confirm_import};
 pub use impact::{Impact, preview};
 pub use old_servers::check_server;
 pub use question::{Answer, Prompt, Question, User};

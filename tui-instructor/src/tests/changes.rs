@@ -7,6 +7,7 @@ use super::fake::event;
 use super::start_and_press;
 use crate::app::effects::{Effect, Read};
 use crate::app::program::Instructor;
+use crate::home::{Agenda, Home};
 
 fn reads(program: &Harness<Instructor>) -> Vec<&Read> {
     program.effects().filter_map(|effect| if let Effect::Read(read) = effect { Some(read) } else { None }).collect()
@@ -26,7 +27,8 @@ fn only_shown_screen_reloads_after_submission() {
     program.change(event(EventKind::Submission));
     let asked = reads(&program);
     assert!(asked.iter().any(|read| matches!(read, Read::Submissions(_))), "{asked:?}");
-    assert!(!asked.iter().any(|read| matches!(read, Read::Home | Read::Agenda(_) | Read::Assignments(_))), "{asked:?}");
+    assert!(!asked.iter().any(|read| matches!(read, Read::Assignments(_))), "{asked:?}");
+    assert!(!program.pending().any(|it| it.get::<Home>().is_some() || it.get::<Agenda>().is_some()));
 }
 
 #[test]
@@ -37,12 +39,4 @@ fn hidden_tab_catches_up_when_course_is_shown() {
     assert!(!reads_threads(&program));
     program.keys("esc");
     assert!(reads_threads(&program));
-}
-
-/// The finder and the grading screen use the assignments that the home loads.
-#[test]
-fn hidden_home_reloads_assignments() {
-    let (mut program, _) = start_and_press("enter enter enter");
-    program.change(event(EventKind::Assignment));
-    assert!(reads(&program).iter().any(|read| matches!(read, Read::Agenda(_))));
 }

@@ -11,7 +11,7 @@ use lectern_tui_kit::theme::ThemeName;
 
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
-use crate::app::effects::{Change, Effect, Message, Read};
+use crate::app::effects::{Change, Effect, Message};
 use crate::app::keys::SCOPES;
 use crate::app::program::Instructor;
 use crate::home::HomeScreen;
@@ -56,25 +56,6 @@ fn choosing_task_on_home_screen_opens_it() {
     let (program, _) = start_and_press("3 j");
     program.assert_shows("No scores yet.");
     assert_eq!(program.screen().matches('▸').count(), 1);
-}
-
-#[test]
-fn home_throttles_reloads_during_burst_of_submissions() {
-    let (mut program, mut fake) = start_and_press("");
-    let mut charts = 0;
-    for _ in 0..50 {
-        program.change(event(v1::EventKind::Submission));
-        program.settle(|effect| {
-            charts += usize::from(matches!(effect, Effect::Read(Read::Charts(_))));
-            if *effect == Effect::Cooldown { None } else { fake.answer(effect) }
-        });
-    }
-    assert_eq!(charts, 1);
-    program.settle(|effect| {
-        charts += usize::from(matches!(effect, Effect::Read(Read::Charts(_))));
-        fake.answer(effect)
-    });
-    assert_eq!(charts, 2, "the last change is shown after the cooldown");
 }
 
 #[test]
@@ -286,11 +267,9 @@ fn paper_exam_lists_students_despite_having_no_submissions() {
 fn paper_exam_hides_submission_status() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = at_home();
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Agenda(_, Ok(agenda)) = message {
-            for assignment in &mut agenda.assignments {
-                assignment.settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
-            }
+    crate::home::tests::serve_assignments(&mut program, &mut fake, |assignments| {
+        for assignment in assignments {
+            assignment.settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
         }
     });
     program.assert_shows("median 7/10");
@@ -298,17 +277,6 @@ fn paper_exam_hides_submission_status() {
     keys(&mut program, &mut fake, "3 enter");
     program.assert_shows("Dorothy Vaughan");
     program.assert_hides("on time");
-}
-
-#[test]
-fn home_preselects_assignment_with_nearest_due_date() {
-    let mut program = at_home();
-    settle_altered(&mut program, &mut Fake::new(Scenario::Busy), |message| {
-        if let Message::Agenda(_, Ok(agenda)) = message {
-            agenda.assignments.reverse();
-        }
-    });
-    program.assert_shows("19 of 20 submitted");
 }
 
 #[test]
@@ -356,23 +324,6 @@ fn assignment_stays_selected_when_columns_shift() {
     program.keys("2 enter");
     program.settle(|effect| if matches!(effect, Effect::Change { .. }) { fake.answer(effect) } else { None });
     assert_eq!(typed_scores(&fake), [("ada", "hw2", 2 * POINT)]);
-}
-
-/// The home screen shows both courses and tasks. If it reloaded only one of these lists, the counts in a course's row
-/// could disagree with the task list.
-#[test]
-fn home_reloads_courses_and_tasks_together() {
-    let (mut program, mut fake) = start_and_press("");
-    let mut reads = [0, 0];
-    for is_last in [false, false, false, true] {
-        program.change(event(v1::EventKind::Grade));
-        program.settle(|effect| {
-            reads[0] += usize::from(matches!(effect, Effect::Read(Read::Home)));
-            reads[1] += usize::from(matches!(effect, Effect::Read(Read::Agenda(course)) if course == "cs101"));
-            if *effect == Effect::Cooldown && !is_last { None } else { fake.answer(effect) }
-        });
-    }
-    assert_eq!(reads, [2, 2]);
 }
 
 #[test]

@@ -9,12 +9,10 @@ use lectern_tui_kit::screen::Work;
 use lectern_tui_kit::shared::{self, discussion};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, NOW, PAGE_SIZE, Scenario, event, me};
-use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
+use super::fake::{Fake, NOW, PAGE_SIZE, Scenario, event};
+use super::{at_home, keys, settle_altered, settled, start_and_press};
 use crate::app::effects::{Change, Effect, ImportFiles, Message, Read};
-use crate::app::model::Model;
 use crate::app::program::Instructor;
-use crate::home::HomeScreen;
 
 /// Presses Tab until the field with this label has the focus.
 fn focus(program: &mut Harness<Instructor>, label: &str) {
@@ -25,23 +23,6 @@ fn focus(program: &mut Harness<Instructor>, label: &str) {
         program.keys("tab");
     }
     panic!("the form has no field `{label}`");
-}
-
-#[test]
-fn home_screen_loads_data_and_subscribes_concurrently() {
-    let program = at_home();
-    let effects: Vec<&Effect> = program.effects().collect();
-    assert_eq!(effects, [&Effect::Read(Read::Me), &Effect::Read(Read::Home), &Effect::Follow]);
-}
-
-#[test]
-fn empty_home_suggests_creating_course() {
-    let rights = Some(v1::AccountRights { course_creator: true, ..Default::default() });
-    let model = Model { me: Some(v1::User { rights, ..me() }), ..signed_in() };
-    let mut program: Harness<Instructor> = Harness::new(model, HomeScreen::default(), NOW);
-    let mut fake = Fake::new(Scenario::Empty);
-    program.settle(|effect| if *effect == Effect::Read(Read::Me) { None } else { fake.answer(effect) });
-    program.assert_shows("Press a to create one.");
 }
 
 #[test]
@@ -136,10 +117,12 @@ fn time_zone_is_applied_before_course_is_loaded() {
 fn unknown_time_zone_falls_back_to_utc() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = at_home();
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Home(Ok(home)) = message {
+    program.serve_with(&mut fake, |call| {
+        call.query(|_: &crate::home::Home| {
+            let mut home = super::fake::data::home(true);
             home.courses[0].time_zone = "Mars/Olympus_Mons".into();
-        }
+            home
+        });
     });
     program.keys("enter 3 m");
     program.assert_shows("Dates are in UTC, because this computer does not know");
@@ -214,23 +197,6 @@ fn forms_send_only_changed_fields() {
     let title = Some("Programming".to_owned());
     let (course, base_revision) = ("cs101".into(), Some(0));
     assert_eq!(*request, v1::UpdateCourseRequest { course, title, base_revision, ..Default::default() });
-
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "A e ctrl-s");
-    let Some(Change::UpdateUser(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(*request, v1::UpdateUserRequest { user: request.user.clone(), ..Default::default() });
-
-    // A colleague has scheduled a solution for later release. Correcting that material's title must not release it
-    // early.
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter 3 e ctrl-s");
-    let Some(Change::UpdateMaterial(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let (course, material) = ("cs101".into(), "notes-1".into());
-    assert_eq!(*request, v1::UpdateMaterialRequest { course, material, ..Default::default() });
-    keys(&mut program, &mut fake, "j M ctrl-s");
-    let Some(Change::UpdateModule(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let (course, module_id) = ("cs101".into(), "m2".into());
-    assert_eq!(*request, v1::UpdateModuleRequest { course, module_id, ..Default::default() });
 }
 
 #[test]
@@ -477,25 +443,6 @@ fn gradebook_opens_selected_cell_for_grading() {
 }
 
 #[test]
-fn adds_material_to_selected_module() {
-    let (mut program, mut fake) = start_and_press("enter 3 a");
-    program.type_text("notes.md");
-    keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::AddMaterial { request, .. }) if request.module_id == "m1"));
-}
-
-#[test]
-fn deleting_material_asks_for_confirmation() {
-    let (mut program, mut fake) = start_and_press("enter 3 x");
-    program.assert_shows("Delete the material notes-1 (Values and names)?");
-    keys(&mut program, &mut fake, "n");
-    assert!(fake.changes.is_empty());
-    keys(&mut program, &mut fake, "x y");
-    let Some(Change::DeleteMaterial(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(request.material, "notes-1");
-}
-
-#[test]
 fn creates_edits_and_ends_extensions() {
     let (mut program, mut fake) = start_and_press("enter o a right shift-tab");
     program.type_text("the lab was closed");
@@ -525,15 +472,6 @@ fn creates_edits_and_ends_extensions() {
     keys(&mut program, &mut fake, "y");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((request.section.as_str(), request.settings), ("Section B", Some(v1::OverrideSettings::default())));
-}
-
-#[test]
-fn deletes_empty_module_after_confirmation() {
-    let (mut program, mut fake) = start_and_press("enter 3 j x");
-    program.assert_shows("Delete the module Week 2?");
-    keys(&mut program, &mut fake, "y");
-    assert!(matches!(fake.changes.last(), Some(Change::DeleteModule(request)) if request.module_id == "m2"));
-    program.assert_shows("Module deleted.");
 }
 
 #[test]

@@ -16,7 +16,6 @@ mod grading;
 mod guide;
 mod late;
 mod marking;
-mod people;
 pub mod pictures;
 mod quizzes;
 mod random;

@@ -3,9 +3,9 @@
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Scenario, event, rubric};
+use super::fake::{Fake, Scenario, rubric};
 use super::{keys, settle_altered, settled, start_and_press};
-use crate::app::effects::{Change, Effect, Message, Read};
+use crate::app::effects::{Change, Message};
 use crate::app::program::Instructor;
 
 /// Strips the numeric suffix from student names, so that several students share a name.
@@ -231,28 +231,6 @@ fn copying_course_shows_preview_of_new_dates() {
 fn regrade_list_is_opened_for_course_that_has_requests() {
     // The selected course has no regrade requests, so the program shows those of cs101.
     start_and_press("j R").0.assert_shows("Regrade requests in cs101");
-}
-
-#[test]
-fn new_permission_applies_without_restart() {
-    let (mut program, mut fake) = start_and_press("");
-    let rights = |fake: &mut Fake, effect: &Effect, can_create: bool| {
-        let mut answer = fake.answer(effect)?;
-        if let (Effect::Read(Read::Me), Some(Message::Me(Ok(me)))) = (effect, answer.first_mut())
-            && let Some(user) = &mut me.user
-        {
-            user.rights = Some(v1::AccountRights { course_creator: can_create, ..Default::default() });
-        }
-        Some(answer)
-    };
-    program.keys("ctrl-r");
-    program.settle(|effect| rights(&mut fake, effect, false));
-    program.keys("a");
-    program.assert_shows("Your account may not create courses.");
-    program.change(event(v1::EventKind::Account));
-    program.settle(|effect| rights(&mut fake, effect, true));
-    program.keys("a");
-    program.assert_shows("New course");
 }
 
 #[test]

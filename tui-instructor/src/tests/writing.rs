@@ -255,26 +255,6 @@ fn final_grade_form_refreshes_calculated_grade() {
     program.assert_shows("Others changed this. The form now has");
 }
 
-/// Moving a team member affects only the intended student, even if another user has reordered the members.
-#[test]
-fn team_forms_merge_concurrent_changes() {
-    let theirs = |message: &mut Message| {
-        let Message::Teams(Ok(teams)) = message else { return };
-        for team in teams {
-            team.revision = 4;
-            team.members.rotate_left(1);
-        }
-    };
-    for (open_keys, typed, team, username) in
-        [("enter 2 T enter e", " zoe", "Team 1", "zoe"), ("enter 2 T enter m", "", "Team 2", "ada")]
-    {
-        let change = resave_after_conflict(open_keys, typed, theirs);
-        let Change::SetTeam(request) = change else { panic!("{change:?}") };
-        assert_eq!((&*request.team, request.base_revision), (team, Some(4)));
-        assert_eq!((request.members.len(), request.members.last().map(String::as_str)), (5, Some(username)));
-    }
-}
-
 #[test]
 fn form_switches_to_editing_if_new_item_already_exists() {
     let (mut program, mut fake) = start_and_press("enter o a shift-tab");
@@ -288,20 +268,6 @@ fn form_switches_to_editing_if_new_item_already_exists() {
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     let time = request.settings.map(|settings| settings.extra_seconds);
     assert_eq!((&*request.user, &*request.reason, request.base_revision, time), ("blaise", "ill", 2, Some(900)));
-
-    let (mut program, mut fake) = start_and_press("enter 2 T enter a");
-    program.type_text("Team 1");
-    program.keys("tab");
-    program.type_text("zoe");
-    save_with_conflict(&mut program);
-    program.serve(&mut fake);
-    program.assert_shows("Others also changed Members.");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::SetTeam(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(
-        (&*request.team, &*request.members, request.base_revision),
-        ("Team 1", &["zoe".to_owned()][..], Some(3))
-    );
 }
 
 /// Returns a responder that serves a thread with one tutor answer. `revision` is the number of staff corrections to

@@ -2,12 +2,14 @@
 
 pub mod charts;
 pub mod dates;
+pub mod deleted_work;
 pub mod detail;
 pub mod editor;
 pub mod fields;
 pub mod form;
 pub mod grid;
 pub mod import;
+pub mod import_rows;
 pub mod keys;
 pub mod labels;
 pub mod names;

@@ -2,19 +2,17 @@
 
 use lectern_cli::json;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, input, pages};
-use lectern_sis::read_people;
+use lectern_session::{Query as _, Result, Session, input};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
-use crate::admin::accounts::args::{AccountCommand, CreateAccountArgs, UpdateAccountArgs};
-use crate::admin::codes::command::{NO_CODES, describe_skipped};
-use crate::admin::links;
+use super::args::{AccountCommand, CreateAccountArgs, UpdateAccountArgs};
+use super::{Accounts, format_rights, import, state_label};
+use crate::admin::{codes, links};
 use crate::app::cli::ReasonArg;
-use crate::courses::course::retention;
-use crate::people::roster::command::show_import;
-use crate::people::roster::registrar;
+use crate::ui::deleted_work;
+use crate::ui::import_rows::{require_some, show_import};
 
 pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
     match command {
@@ -29,15 +27,14 @@ pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
         }
         AccountCommand::Update(args) => update(args, session).await,
         AccountCommand::Import { file, all_or_nothing, preview } => {
-            let people = read_people(&[registrar::read_file(&file)?]).map_err(registrar::bad_file)?;
-            let partial = registrar::require_all(&people.notes, all_or_nothing)?;
-            let request = v1::ImportUsersRequest { csv: people.to_csv(|_| true), preview, partial };
-            let response = session.call(request).await?;
-            registrar::require_some(&response.rows)?;
-            let totals = [("created", response.created), ("unchanged", response.unchanged)];
-            show_import(&response.rows, &totals, &people.notes, preview, session)
+            let (request, notes) = import::read(&file, all_or_nothing)?;
+            let response = session.call(v1::ImportUsersRequest { preview, ..request }).await?;
+            require_some(&response.rows)?;
+            show_import(&response.rows, &import::totals(&response), &notes, preview, session)
         }
-        AccountCommand::Code { users } => issue_codes(users, session).await,
+        AccountCommand::Code { users } => {
+            codes::command::show(&session.call(codes::for_accounts(users)).await?, session)
+        }
         AccountCommand::Suspend { user, reason } => set_state(user, v1::UserState::Suspended, reason, session).await,
         AccountCommand::Erase { user, preview: true, .. } => preview_erasure(user, session).await,
         AccountCommand::Erase { user, reason, with_work, yes, .. } => {
@@ -67,7 +64,7 @@ async fn erase(user: String, reason: String, with_work: bool, yes: bool, session
     let consequences = if with_work {
         let preview =
             session.call(v1::PreviewDeletionRequest { user: found.user_id.clone(), ..Default::default() }).await?;
-        format!("It also deletes {}. Grades and the work of teams stay", retention::describe_work(&preview))
+        format!("It also deletes {}. Grades and the work of teams stay", deleted_work::describe_work(&preview))
     } else {
         "Grades and work stay".to_owned()
     };
@@ -79,16 +76,14 @@ async fn erase(user: String, reason: String, with_work: bool, yes: bool, session
     if !yes && !input::confirm(&question)? {
         return session.show(json!({"erased": false}), || "Nothing was changed.".into());
     }
-    let erased =
-        session.call(v1::EraseUserRequest { user: found.user_id, reason, with_work }).await?.user.unwrap_or_default();
+    let erased = session.call(super::erase(&found.user_id, reason, with_work)).await?.user.unwrap_or_default();
     session.show(json!({"erased": true, "user": json::user(&erased)}), || {
         format!("Deleted {}. The audit trail and the gradebooks now show {}.", found.username, erased.username)
     })
 }
 
 async fn list_refused_addresses(session: &Session) -> Result<()> {
-    let request = |page_token| v1::ListRefusedAddressesRequest { page_token, ..Default::default() };
-    let addresses = pages::all(session, request).await?;
+    let addresses = session.list(v1::ListRefusedAddressesRequest::default()).await?;
     let to_json = |it: &v1::RefusedAddress| {
         json!({
             "person": json::person(it.person.as_ref()), "address": it.address, "refusal": it.refusal,
@@ -116,11 +111,11 @@ async fn reset_mail(user: Option<String>, session: &Session) -> Result<()> {
 
 async fn preview_erasure(user: String, session: &Session) -> Result<()> {
     let preview = session.call(v1::PreviewDeletionRequest { user: user.clone(), ..Default::default() }).await?;
-    session.show(retention::preview_json(&preview), || {
-        let work = retention::describe_work(&preview);
+    session.show(deleted_work::preview_json(&preview), || {
+        let work = deleted_work::describe_work(&preview);
         format!(
             "Nothing was changed. `--with-work` would delete {work} of {user}; grades and the work of teams stay.\n{}",
-            retention::BACKUPS_NOTICE
+            deleted_work::BACKUPS_NOTICE
         )
     })
 }
@@ -149,12 +144,7 @@ async fn create(args: CreateAccountArgs, session: &Session) -> Result<()> {
 }
 
 async fn list(contains: String, session: &Session) -> Result<()> {
-    let users = pages::all(session, |page_token| v1::ListUsersRequest {
-        contains: contains.clone(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let users = Accounts { contains }.run(session).await?;
     let value = json::list("users", users.iter().map(json::user).collect());
     session.show(value, || {
         let rows = users.iter().map(|user| {
@@ -162,7 +152,7 @@ async fn list(contains: String, session: &Session) -> Result<()> {
                 user.username.clone(),
                 user.name.clone(),
                 user.sis_user_id.clone(),
-                json::enum_name(user.state().as_str_name(), "USER_STATE"),
+                state_label(user).into(),
                 format_rights(user),
             ]
         });
@@ -199,45 +189,13 @@ async fn update(args: UpdateAccountArgs, session: &Session) -> Result<()> {
 }
 
 async fn set_state(user: String, state: v1::UserState, reason: ReasonArg, session: &Session) -> Result<()> {
-    let request =
-        v1::UpdateUserRequest { user, state: Some(state.into()), reason: reason.reason, ..Default::default() };
+    let request = super::set_state(&user, state, reason.reason);
     let user = session.call(request).await?.user.unwrap_or_default();
     session.show(json::user(&user), || describe(&user))
 }
 
-async fn issue_codes(users: Vec<String>, session: &Session) -> Result<()> {
-    let response = session.call(v1::IssueCodesRequest { users, ..Default::default() }).await?;
-    show_codes(&response, session)
-}
-
-/// Prints one-time codes.
-pub fn show_codes(response: &v1::IssueCodesResponse, session: &Session) -> Result<()> {
-    let codes: Vec<_> = response.codes.iter().map(json::code).collect();
-    session.show(json!({"codes": codes, "left_out": response.left_out, "kept": response.kept}), || {
-        let rows = response.codes.iter().map(|code| {
-            let person = code.person.clone().unwrap_or_default();
-            vec![person.username, person.name, code.code.clone(), text::time(code.expires_at_ms)]
-        });
-        let columns = [keep("username"), cut("name"), keep("one-time code"), spare("expires")];
-        let others = describe_skipped(response).map(|others| format!("\n\n{others}")).unwrap_or_default();
-        text::table(&columns, rows, NO_CODES) + &others
-    })
-}
-
-/// Lists a user's account rights, such as `admin, course creator`.
-pub fn format_rights(user: &v1::User) -> String {
-    let rights = user.rights.unwrap_or_default();
-    let held = [
-        (rights.admin, "admin"),
-        (rights.course_creator, "course creator"),
-        (rights.tutor, "tutor"),
-        (rights.runner, "runner"),
-    ];
-    held.iter().filter(|(has, _)| *has).map(|(_, name)| *name).collect::<Vec<_>>().join(", ")
-}
-
 fn describe(user: &v1::User) -> String {
-    let state = json::enum_name(user.state().as_str_name(), "USER_STATE");
+    let state = state_label(user);
     let rights = Some(format_rights(user)).filter(|rights| !rights.is_empty());
     let rights = rights.unwrap_or_else(|| "no account rights".into());
     let sis_id = if user.sis_user_id.is_empty() { "no SIS id".into() } else { format!("SIS id {}", user.sis_user_id) };

@@ -2,5 +2,60 @@
 
 pub mod args;
 pub mod command;
+mod form;
+mod import;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Query, Result, Session};
+
+/// The server's accounts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Accounts {
+    /// The text to search for. If it is empty, all accounts are listed.
+    pub contains: String,
+}
+
+impl Query for Accounts {
+    type Output = Vec<v1::User>;
+    const EVENTS: &[EventKind] = &[EventKind::Account];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListUsersRequest { contains: self.contains.clone(), ..Default::default() }).await
+    }
+}
+
+/// Suspends or reactivates an account.
+fn set_state(user: &str, state: v1::UserState, reason: String) -> v1::UpdateUserRequest {
+    v1::UpdateUserRequest { user: user.to_owned(), state: Some(state.into()), reason, ..Default::default() }
+}
+
+/// Deletes an account for good. Its grades stay under a pseudonym.
+fn erase(user: &str, reason: String, with_work: bool) -> v1::EraseUserRequest {
+    v1::EraseUserRequest { user: user.to_owned(), reason, with_work }
+}
+
+/// Lists a user's account rights, such as `admin, course creator`.
+fn format_rights(user: &v1::User) -> String {
+    let rights = user.rights.unwrap_or_default();
+    let held = [
+        (rights.admin, "admin"),
+        (rights.course_creator, "course creator"),
+        (rights.tutor, "tutor"),
+        (rights.runner, "runner"),
+    ];
+    held.iter().filter(|(has, _)| *has).map(|(_, name)| *name).collect::<Vec<_>>().join(", ")
+}
+
+fn state_label(user: &v1::User) -> &'static str {
+    match user.state() {
+        v1::UserState::Invited => "invited",
+        v1::UserState::Active => "active",
+        v1::UserState::Suspended => "suspended",
+        v1::UserState::Deleted => "deleted",
+        v1::UserState::Unspecified => "",
+    }
+}

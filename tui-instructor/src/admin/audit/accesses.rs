@@ -1,31 +1,34 @@
 //! The access log screen. For each day, it shows which staff members read which students' work.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::ACCESSES_SCOPE;
-use crate::app::effects::{Effect, Message, Read};
-use crate::legacy::listing::{Listing, Rows};
+use super::{Accesses, MAX_SHOWN, NO_ACCESSES};
+use crate::app::{Cx, Instructor, Rows};
 use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
 
-/// Lists a course's access log.
-pub struct Accesses {
-    /// The course's slug.
-    pub course: String,
+/// Returns the screen that lists the access log of the course with this slug.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned(), filter: SectionFilter::new(course) })
 }
 
-impl Listing for Accesses {
-    type Row = v1::Access;
-    type Value = Vec<v1::Access>;
+struct List {
+    course: String,
+    filter: SectionFilter<v1::Access>,
+}
 
-    const EVENTS: &'static [v1::EventKind] = &[];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
-    const ROW_ACTIONS: &'static [Action] = &[];
+impl Listing<Instructor> for List {
+    type Row = v1::Access;
+    type Query = Accesses;
+
+    const ROW_ACTIONS: &[Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &ACCESSES_SCOPE
@@ -36,7 +39,8 @@ impl Listing for Accesses {
             let (reader, student) = (labels::username(it.reader.as_ref()), labels::username(it.student.as_ref()));
             format!("{} {reader} {student} {}", it.first_at_ms, it.assignment_slug)
         };
-        List::new(Table::new(columns(), key, "No staff member has opened a submission yet."), "access log")
+        let filter = v1::ListAccessesRequest { course: self.course.clone(), ..Default::default() };
+        LiveTable::new(Accesses { filter, limit: MAX_SHOWN }, Table::new(columns(), key, NO_ACCESSES), "access log")
     }
 
     fn title(&self) -> String {
@@ -44,19 +48,15 @@ impl Listing for Accesses {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Submissions read by staff".into()
+        self.filter.heading("Submissions read by staff")
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        self.filter.act(action, rows.table_mut(), cx)
     }
 
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Accesses(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Accesses(accesses) = message { Some(accesses) } else { None }
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.filter.answered(rows.table_mut(), cx);
     }
 }
 

@@ -4,19 +4,22 @@ use lectern_cli::courses::section::SectionArg;
 use lectern_cli::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, output, pages};
+use lectern_session::{Error, Query as _, Result, Session, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
-use crate::admin::audit::args::{AuditCommand, AuditFilterArgs};
+use super::args::{AuditCommand, AuditFilterArgs};
+use super::{Accesses, AuditTrail, NO_ACCESSES};
 use crate::grading::offline::escape_cell;
 use crate::ui::table_file::Export;
 use crate::ui::{dates, table_file};
 
 pub async fn run(command: AuditCommand, session: &Session) -> Result<()> {
     match command {
-        AuditCommand::List { course, filter, limit } => list(course, &filter, limit, session).await,
+        AuditCommand::List { course, filter, limit } => {
+            show(&fetch_entries(course, &filter, limit, session).await?, session)
+        }
         AuditCommand::Export { course, filter, output: path, force } => {
             let destination = table_file::destination(path.as_deref(), force)?;
             let entries = fetch_entries(course, &filter, usize::MAX, session).await?;
@@ -48,21 +51,16 @@ async fn fetch_entries(
     let course = course.map(|course| course.to_string()).unwrap_or_default();
     let since_ms = filter.since.as_deref().map(|typed| dates::parse_past(typed, true)).transpose()?;
     let until_ms = filter.until.as_deref().map(|typed| dates::parse_past(typed, false)).transpose()?;
-    pages::at_most(session, limit, |page_token| v1::ListAuditRequest {
-        course: course.clone(),
+    let filter = v1::ListAuditRequest {
+        course,
         actor: filter.by.clone(),
         action: filter.action.clone(),
         contains: filter.contains.clone(),
         since_ms,
         until_ms,
-        page_token,
         ..Default::default()
-    })
-    .await
-}
-
-async fn list(course: Option<CourseArg>, filter: &AuditFilterArgs, limit: usize, session: &Session) -> Result<()> {
-    show(&fetch_entries(course, filter, limit, session).await?, session)
+    };
+    AuditTrail { filter, limit }.run(session).await
 }
 
 fn show(entries: &[v1::AuditEntry], session: &Session) -> Result<()> {
@@ -108,14 +106,13 @@ async fn list_accesses(
     session: &Session,
 ) -> Result<()> {
     let fetched = if section.section.is_some() { usize::MAX } else { limit };
-    let accesses: Vec<v1::Access> = pages::at_most(session, fetched, |page_token| v1::ListAccessesRequest {
+    let filter = v1::ListAccessesRequest {
         course: course.to_string(),
         student: student.into(),
         reader: by.into(),
-        page_token,
         ..Default::default()
-    })
-    .await?;
+    };
+    let accesses = Accesses { filter, limit: fetched }.run(session).await?;
     let mut accesses = section.filter(&course.to_string(), accesses, session).await?;
     accesses.truncate(limit);
     let to_json = |it: &v1::Access| {
@@ -131,6 +128,6 @@ async fn list_accesses(
             vec![text::time(it.first_at_ms), name(&it.reader), name(&it.student), it.assignment_slug.clone()]
         });
         let columns = [keep("when"), keep("who"), cut("read the work of"), spare("at")];
-        text::table(&columns, rows, "No staff member has opened a submission yet.")
+        text::table(&columns, rows, NO_ACCESSES)
     })
 }

@@ -2,32 +2,32 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
-use super::accesses::Accesses;
 use super::keys::{ACCESSES, ALL_AUDIT_SCOPE, AUDIT_SCOPE};
-use crate::app::effects::{Effect, Message, Read};
-use crate::app::program::Cx;
-use crate::legacy::listing::{Listing, Rows, screen_of};
+use super::{AuditTrail, MAX_SHOWN, accesses};
+use crate::app::{Cx, Instructor, Rows};
 use crate::ui::detail::DetailScreen;
 use crate::ui::labels;
 
-/// Lists the audit log of a course or of the whole server.
-pub struct Audit {
-    /// The course's slug, or empty for the whole server.
-    pub course: String,
+/// Returns the screen that lists the audit trail of a course, or of the whole server if `course` is empty.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned() })
 }
 
-impl Listing for Audit {
-    type Row = v1::AuditEntry;
-    type Value = Vec<v1::AuditEntry>;
+struct List {
+    course: String,
+}
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Audit];
-    const NO_SELECTION_MESSAGE: &'static str = "No changes yet.";
-    const ROW_ACTIONS: &'static [Action] = &[OPEN];
+impl Listing<Instructor> for List {
+    type Row = v1::AuditEntry;
+    type Query = AuditTrail;
+
+    const NO_SELECTION_MESSAGE: &str = "No changes yet.";
 
     fn scope(&self) -> &'static Scope {
         // A course's audit log is a tab of the course screen, so its key bindings differ from those of the server's
@@ -37,7 +37,8 @@ impl Listing for Audit {
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |entry: &v1::AuditEntry| entry.audit_id.clone(), Self::NO_SELECTION_MESSAGE);
-        List::new(table, "the audit trail")
+        let filter = v1::ListAuditRequest { course: self.course.clone(), ..Default::default() };
+        LiveTable::new(AuditTrail { filter, limit: MAX_SHOWN }, table, "the audit trail")
     }
 
     fn title(&self) -> String {
@@ -48,37 +49,26 @@ impl Listing for Audit {
         if self.course.is_empty() { "Audit trail of all courses" } else { "Audit" }.into()
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course).filter(|course| !course.is_empty()).map(String::as_str)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Audit(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Audit(entries) = message { Some(entries) } else { None }
-    }
-
-    fn open(&self, entry: &v1::AuditEntry, cx: &mut Cx<'_>) -> bool {
-        let facts = vec![
-            ("Who", labels::name(entry.actor.as_ref())),
-            ("What", action_label(&entry.action)),
-            ("Of", entry.subject.clone()),
-            ("Before", or_dash(&entry.before)),
-            ("After", or_dash(&entry.after)),
-            ("Why", or_dash(&entry.reason)),
-        ];
-        cx.push(DetailScreen::new("Audit entry", facts, String::new()).with_time("When", entry.at_ms));
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected()) {
+            (OPEN, Some(entry)) => cx.push(details(entry)),
+            (ACCESSES, _) => cx.push(accesses::list(&self.course)),
+            _ => return false,
+        }
         true
     }
+}
 
-    fn act(&mut self, action: &Action, _rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        if *action == ACCESSES {
-            cx.push(screen_of(Accesses { course: self.course.clone() }));
-        }
-        *action == ACCESSES
-    }
+fn details(entry: &v1::AuditEntry) -> impl Screen<Instructor> + use<> {
+    let facts = vec![
+        ("Who", labels::name(entry.actor.as_ref())),
+        ("What", action_label(&entry.action)),
+        ("Of", entry.subject.clone()),
+        ("Before", or_dash(&entry.before)),
+        ("After", or_dash(&entry.after)),
+        ("Why", or_dash(&entry.reason)),
+    ];
+    DetailScreen::new("Audit entry", facts, String::new()).with_time("When", entry.at_ms)
 }
 
 fn or_dash(text: &str) -> String {

@@ -2,7 +2,6 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
@@ -12,21 +11,29 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{CODES_SCOPE, SAVE_CODES};
-use crate::admin::codes::command::{NO_CODES, describe_skipped, to_csv};
-use crate::app::effects::Message;
-use crate::app::model::Model;
-use crate::app::program::{Cx, Instructor};
-use crate::legacy::form;
+use super::{NO_CODES, describe_skipped, to_csv};
+use crate::app::{Cx, Instructor, Job, Model};
 use crate::ui::keys::COPY_CODE;
-use crate::ui::labels;
 use crate::ui::table_file::Export;
+use crate::ui::{labels, private_files};
 
 /// The warning displayed above the codes.
 const SHOWN_ONCE_WARNING: &str =
     "The codes are shown only once. Press S to save them to a file that only you can read.";
 
+/// Returns the job that creates codes and shows them. The server returns them only once, so they are shown even if the
+/// screen that asked has closed.
+pub fn issue(request: v1::IssueCodesRequest) -> Job {
+    let name = if request.course.is_empty() { request.users.join("-") } else { request.course.clone() };
+    Job::change(request, move |response, cx| {
+        if cx.model.account.signed_in {
+            cx.push(CodesScreen::new(&name, response));
+        }
+    })
+}
+
 /// Lists newly issued one-time codes, and lets the user copy or save them.
-pub struct CodesScreen {
+struct CodesScreen {
     name: String,
     codes: Vec<v1::IssuedCode>,
     table: Table<v1::IssuedCode>,
@@ -37,17 +44,8 @@ pub struct CodesScreen {
 }
 
 impl CodesScreen {
-    /// Creates the screen, titled with the person's username if there is exactly one code.
-    pub fn from_response(response: v1::IssueCodesResponse) -> Self {
-        let name = match &*response.codes {
-            [code] => labels::username(code.person.as_ref()),
-            _ => "people".into(),
-        };
-        Self::new(&name, response)
-    }
-
-    /// Creates the screen. `name` is usually a course's name. It appears in the heading and in the suggested file name.
-    pub fn new(name: &str, response: v1::IssueCodesResponse) -> Self {
+    /// Creates the screen. `name` is a course or a username. It appears in the heading and in the suggested file name.
+    fn new(name: &str, response: v1::IssueCodesResponse) -> Self {
         let skipped_note = describe_skipped(&response);
         let key = |code: &v1::IssuedCode| labels::username(code.person.as_ref());
         let mut table = Table::new(columns(), key, NO_CODES);
@@ -70,18 +68,12 @@ impl Screen<Instructor> for CodesScreen {
         empty.then(|| "No codes were created.".into())
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_>) {}
-
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             SAVE_CODES => {
                 self.exported = true;
-                cx.push(form::save_as(
-                    "Save the codes",
-                    &format!("codes-{}.csv", self.name),
-                    Export::Codes,
-                    to_csv(&self.codes),
-                ));
+                let file = format!("codes-{}.csv", self.name);
+                cx.push(private_files::save_as("Save the codes", &file, Export::Codes, to_csv(&self.codes), None));
             }
             COPY_CODE => {
                 if let Some(code) = self.table.selected() {
@@ -102,8 +94,6 @@ impl Screen<Instructor> for CodesScreen {
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
     }
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
         let unsaved = || Unsaved::Typed("these codes, which are shown only once".into());

@@ -4,16 +4,17 @@
 use lectern_cli::json;
 use lectern_client::Code;
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session, input, pages};
+use lectern_session::{Error, Query as _, Result, Session, input};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
-use crate::admin::accounts::args::{LinkArgs, UnlinkArgs};
+use super::args::{LinkArgs, UnlinkArgs};
+use super::{Links, account, linked_message, person_at_provider, state, unlink_account};
 
 /// Lists all links between accounts and single sign-on identities.
 pub async fn list(session: &Session) -> Result<()> {
-    let links = pages::all(session, |page_token| v1::ListLinksRequest { page_token, ..Default::default() }).await?;
+    let links = Links.run(session).await?;
     session.show(json::list("links", links.iter().map(to_json).collect()), || {
         let rows = links.iter().map(|link| {
             let account = account(link).to_owned();
@@ -70,7 +71,7 @@ pub async fn unlink(args: UnlinkArgs, session: &Session) -> Result<()> {
         let request = v1::UnlinkProviderRequest { provider, reason, page_token: String::new() };
         return unlink_provider(request, args.yes, session).await;
     };
-    let response = session.call(v1::UnlinkAccountRequest { user, provider, reason }).await?;
+    let response = session.call(unlink_account(&user, &provider, &reason)).await?;
     let user = response.user.unwrap_or_default();
     let removed: Vec<_> = response.removed.iter().map(to_json).collect();
     session.show(json!({"user": json::user(&user), "removed": removed}), || {
@@ -167,30 +168,4 @@ pub fn to_json(link: &v1::AccountLink) -> Value {
 /// Describes a single sign-on link in one line, for `account show`.
 pub fn describe(link: &v1::AccountLink) -> String {
     format!("Link to {}: {}", person_at_provider(link), state(link))
-}
-
-/// Returns the message shown after an account is linked to a single sign-on identity.
-pub fn linked_message(link: &v1::AccountLink) -> String {
-    format!("Linked {} to {}. Their next sign-in completes the link.", account(link), person_at_provider(link))
-}
-
-/// Returns the username of the linked account.
-pub fn account(link: &v1::AccountLink) -> &str {
-    link.person.as_ref().map_or("", |person| &person.username)
-}
-
-/// Returns the person's username at the single sign-on provider. Falls back to the provider's id for the person (the
-/// subject).
-pub fn name_at_provider(link: &v1::AccountLink) -> String {
-    let known = [&link.username, &link.subject].into_iter().find(|name| !name.is_empty());
-    known.map_or_else(|| "its owner".into(), |name| text::clean(name))
-}
-
-fn person_at_provider(link: &v1::AccountLink) -> String {
-    format!("{} at {}", name_at_provider(link), text::clean(&link.provider))
-}
-
-/// Returns the state of a single sign-on link as text, such as `pending`.
-pub fn state(link: &v1::AccountLink) -> String {
-    json::enum_name(link.state().as_str_name(), "LINK_STATE")
 }

@@ -1,5 +1,56 @@
 //! Links between accounts and the users of an identity provider.
 
+pub mod args;
 pub mod command;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::json;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Query, Result, Session};
+use lectern_text as text;
+
+/// All links between accounts and identity providers.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Links;
+
+impl Query for Links {
+    type Output = Vec<v1::AccountLink>;
+    const EVENTS: &[EventKind] = &[EventKind::Account];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListLinksRequest::default()).await
+    }
+}
+
+fn unlink_account(user: &str, provider: &str, reason: &str) -> v1::UnlinkAccountRequest {
+    v1::UnlinkAccountRequest { user: user.to_owned(), provider: provider.to_owned(), reason: reason.to_owned() }
+}
+
+/// Returns the message shown after an account is linked to a single sign-on identity.
+fn linked_message(link: &v1::AccountLink) -> String {
+    format!("Linked {} to {}. Their next sign-in completes the link.", account(link), person_at_provider(link))
+}
+
+/// Returns the username of the linked account.
+fn account(link: &v1::AccountLink) -> &str {
+    link.person.as_ref().map_or("", |person| &person.username)
+}
+
+/// Returns the person's username at the single sign-on provider. Falls back to the provider's id for the person (the
+/// subject).
+fn name_at_provider(link: &v1::AccountLink) -> String {
+    let known = [&link.username, &link.subject].into_iter().find(|name| !name.is_empty());
+    known.map_or_else(|| "its owner".into(), |name| text::clean(name))
+}
+
+fn person_at_provider(link: &v1::AccountLink) -> String {
+    format!("{} at {}", name_at_provider(link), text::clean(&link.provider))
+}
+
+/// Returns the state of a single sign-on link as text, such as `pending`.
+fn state(link: &v1::AccountLink) -> String {
+    json::enum_name(link.state().as_str_name(), "LINK_STATE")
+}

@@ -2,33 +2,32 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{LINK, LINKS_SCOPE, UNLINK};
-use crate::admin::links::command::{account, linked_message, name_at_provider, state};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::model::Model;
-use crate::app::program::Cx;
-use crate::legacy::form::FormScreen;
-use crate::legacy::listing::{Listing, Rows};
+use super::{Links, account, linked_message, name_at_provider, state, unlink_account};
+use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::fields::reason;
+use crate::ui::form::FormScreen;
 
-/// Lists the links between Lectern accounts and users of an identity provider.
-pub struct Links;
+/// Returns the screen that lists the links between accounts and users of an identity provider.
+pub fn list() -> impl Screen<Instructor> {
+    ListScreen::new(List)
+}
 
-impl Listing for Links {
+struct List;
+
+impl Listing<Instructor> for List {
     type Row = v1::AccountLink;
-    type Value = Vec<v1::AccountLink>;
+    type Query = Links;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Account];
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, UNLINK];
-    const NO_SELECTION_MESSAGE: &'static str = "No link is selected.";
-    const DELETED_MESSAGE: &'static str = "Unlinked. Check the account's SIS id and e-mail address.";
+    const ROW_ACTIONS: &[Action] = &[OPEN, UNLINK];
+    const NO_SELECTION_MESSAGE: &str = "No link is selected.";
 
     fn scope(&self) -> &'static Scope {
         &LINKS_SCOPE
@@ -37,7 +36,7 @@ impl Listing for Links {
     fn list(&self) -> Rows<Self> {
         let key =
             |link: &v1::AccountLink| format!("{} {} {} {}", account(link), link.provider, link.subject, link.username);
-        List::new(Table::new(columns(), key, "No accounts are linked. Press a to link one."), "the links")
+        LiveTable::new(Links, Table::new(columns(), key, "No accounts are linked. Press a to link one."), "the links")
     }
 
     fn title(&self) -> String {
@@ -48,47 +47,27 @@ impl Listing for Links {
         "Links to your institution's sign-in".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        None
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Links)
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Links(links) = message { Some(links) } else { None }
-    }
-
-    fn form(&self, link: Option<&v1::AccountLink>, _rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
-        Some(link_form(link))
-    }
-
-    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
-        let link = rows.selected().filter(|_| *action == UNLINK)?;
-        let question = Confirm {
-            question: format!("Unlink {} from {}?", account(link), name_at_provider(link)),
-            consequence: "The account's sign-ins, tokens and ssh keys end.".into(),
-            yes: "unlink".into(),
-        };
-        let request = v1::UnlinkAccountRequest {
-            user: account(link).into(),
-            provider: link.provider.clone(),
-            reason: String::new(),
-        };
-        Some((question, Change::UnlinkAccount(request)))
-    }
-
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let is_blocked = rows.selected().is_some_and(|link| link.state() == v1::LinkState::Blocked);
         (*action == UNLINK && is_blocked).then(|| "This link is already removed.".into())
     }
 
-    fn act(&mut self, action: &Action, _rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        if *action == LINK {
-            cx.push(link_form(None));
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected()) {
+            (LINK, _) => cx.push(link_form(None)),
+            (OPEN, Some(link)) => cx.push(link_form(Some(link))),
+            (UNLINK, Some(link)) => {
+                let question = Confirm {
+                    question: format!("Unlink {} from {}?", account(link), name_at_provider(link)),
+                    consequence: "The account's sign-ins, tokens and ssh keys end.".into(),
+                    yes: "unlink".into(),
+                };
+                let job = Job::save(unlink_account(account(link), &link.provider, ""));
+                cx.start(job.confirm(question).saying("Unlinked. Check the account's SIS id and e-mail address."));
+            }
+            _ => return false,
         }
-        *action == LINK
+        true
     }
 }
 
@@ -111,14 +90,9 @@ fn link_form(old: Option<&v1::AccountLink>) -> FormScreen {
             username: form.text("username"),
             reason: form.text("reason"),
         };
-        Ok(Change::LinkAccount(request).into())
+        Ok(Job::change(request, |linked, cx| cx.toast(Tone::Good, linked_message(&linked.link.unwrap_or_default()))))
     })
     .note("This replaces the account's link. The person's next sign-in ends its password and all earlier sign-ins.")
-    .on_success(|made, cx| {
-        if let Made::LinkAccount(v1::LinkAccountResponse { link: Some(link) }) = made {
-            cx.toast(Tone::Good, linked_message(link));
-        }
-    })
 }
 
 fn columns() -> Vec<Column<v1::AccountLink>> {

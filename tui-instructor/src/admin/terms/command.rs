@@ -2,11 +2,12 @@
 
 use lectern_cli::json;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Query as _, Result, Session};
 use lectern_text::{self as text, zone};
 use serde_json::json;
 
-use crate::admin::terms::args::{TermCommand, TermDates};
+use super::args::{TermCommand, TermDates};
+use super::{Terms, delete};
 use crate::ui::dates;
 
 pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
@@ -17,7 +18,7 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
             show(&session.call(request).await?.term.unwrap_or_default(), session)
         }
         TermCommand::Update { term, name, dates } => {
-            let before = list(session).await?.into_iter().find(|it| it.term_id == term || has_name(it, &term));
+            let before = Terms.run(session).await?.into_iter().find(|it| it.term_id == term || has_name(it, &term));
             let before = before.unwrap_or_else(|| v1::Term { name: term.clone(), ..Default::default() });
             let request = v1::UpdateTermRequest {
                 term,
@@ -28,11 +29,11 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
             show(&session.call(request).await?.term.unwrap_or_default(), session)
         }
         TermCommand::Delete { term } => {
-            session.call(v1::DeleteTermRequest { term: term.clone() }).await?;
+            session.call(delete(&term)).await?;
             session.show(json!({"deleted": term}), || format!("Deleted term {}.", text::clean(&term)))
         }
         TermCommand::List => {
-            let mut terms = list(session).await?;
+            let mut terms = Terms.run(session).await?;
             terms.sort_by_key(|term| std::cmp::Reverse(term.starts_at_ms));
             session.show(json::list("terms", terms.iter().map(json::term).collect()), || {
                 let rows = terms.iter().map(|term| {
@@ -50,10 +51,6 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
 
 fn has_name(term: &v1::Term, name: &str) -> bool {
     term.name.to_lowercase() == name.to_lowercase()
-}
-
-async fn list(session: &Session) -> Result<Vec<v1::Term>> {
-    pages::all(session, |page_token| v1::ListTermsRequest { page_token, ..Default::default() }).await
 }
 
 /// Parses the term's start date. A date without a time means the start of that day.

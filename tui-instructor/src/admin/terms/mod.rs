@@ -4,3 +4,26 @@ pub mod args;
 pub mod command;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Query, Result, Session};
+
+/// All academic terms.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Terms;
+
+impl Query for Terms {
+    type Output = Vec<v1::Term>;
+    const EVENTS: &[EventKind] = &[EventKind::Course];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListTermsRequest::default()).await
+    }
+}
+
+/// Deletes the term with this name or id.
+fn delete(term: &str) -> v1::DeleteTermRequest {
+    v1::DeleteTermRequest { term: term.to_owned() }
+}

@@ -2,31 +2,33 @@
 
 use lectern_proto::v1;
 use lectern_text::zone;
-use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::TERMS_SCOPE;
-use crate::app::effects::{Change, Effect, Message, Read};
-use crate::app::model::Model;
-use crate::legacy::form::FormScreen;
-use crate::legacy::listing::{Listing, Rows};
-use crate::ui::keys::DELETE;
+use super::{Terms, delete};
+use crate::app::{Cx, Instructor, Job, Rows};
+use crate::ui::form::FormScreen;
+use crate::ui::keys::{ADD, DELETE, EDIT};
 
-/// The list of academic terms.
-pub struct Terms;
+/// Returns the screen that lists the academic terms.
+pub fn list() -> impl Screen<Instructor> {
+    ListScreen::new(List)
+}
 
-impl Listing for Terms {
+struct List;
+
+impl Listing<Instructor> for List {
     type Row = v1::Term;
-    type Value = Vec<v1::Term>;
+    type Query = Terms;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
-    const NO_SELECTION_MESSAGE: &'static str = "No term is selected.";
-    const DELETED_MESSAGE: &'static str = "Term deleted.";
+    const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
+    const NO_SELECTION_MESSAGE: &str = "No term is selected.";
 
     fn scope(&self) -> &'static Scope {
         &TERMS_SCOPE
@@ -34,7 +36,7 @@ impl Listing for Terms {
 
     fn list(&self) -> Rows<Self> {
         let empty = "No terms yet. Press a to add one.";
-        List::new(Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty), "the terms")
+        LiveTable::new(Terms, Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty), "the terms")
     }
 
     fn title(&self) -> String {
@@ -45,30 +47,21 @@ impl Listing for Terms {
         "Terms".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        None
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Terms)
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Terms(terms) = message { Some(terms) } else { None }
-    }
-
-    fn form(&self, term: Option<&v1::Term>, _rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
-        Some(form(term))
-    }
-
-    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
-        let term = rows.selected().filter(|_| *action == DELETE)?;
-        let question = Confirm {
-            question: format!("Delete the term {}?", term.name),
-            consequence: "Its courses keep the name.".into(),
-            yes: "delete".into(),
-        };
-        Some((question, Change::DeleteTerm(v1::DeleteTermRequest { term: term.term_id.clone() })))
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected()) {
+            (ADD, _) => cx.push(form(None)),
+            (OPEN | EDIT, Some(term)) => cx.push(form(Some(term))),
+            (DELETE, Some(term)) => {
+                let question = Confirm {
+                    question: format!("Delete the term {}?", term.name),
+                    consequence: "Its courses keep the name.".into(),
+                    yes: "delete".into(),
+                };
+                cx.start(Job::save(delete(&term.term_id)).confirm(question).saying("Term deleted."));
+            }
+            _ => return false,
+        }
+        true
     }
 }
 
@@ -82,16 +75,16 @@ fn form(term: Option<&v1::Term>) -> FormScreen {
     let title = if term.is_some() { format!("Term {}", existing.name) } else { "New term".into() };
     FormScreen::new(title, "this term", form, move |form| {
         let (name, starts_at_ms, ends_at_ms) = (form.text("name"), form.date("starts"), form.date("ends"));
-        Ok(if existing.term_id.is_empty() {
-            Change::CreateTerm(v1::CreateTermRequest { name, starts_at_ms, ends_at_ms }).into()
+        let job = if existing.term_id.is_empty() {
+            Job::save(v1::CreateTermRequest { name, starts_at_ms, ends_at_ms })
         } else {
             let term = existing.term_id.clone();
-            Change::UpdateTerm(v1::UpdateTermRequest { term, name, starts_at_ms, ends_at_ms }).into()
-        })
+            Job::save(v1::UpdateTermRequest { term, name, starts_at_ms, ends_at_ms })
+        };
+        Ok(job.saying("Term saved."))
     })
     .zone(zone)
     .note("Type its name in a course's settings. After its end, its courses are folded on the home screen.")
-    .on_success(|_, cx| cx.toast(Tone::Good, "Term saved."))
 }
 
 fn columns() -> Vec<Column<v1::Term>> {

@@ -3,45 +3,17 @@
 use std::path::Path;
 
 use lectern_proto::v1;
-use lectern_session::{Session, pages};
+use lectern_session::Session;
 use lectern_text as text;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{call, call_with_key, check_auth, list_all};
+use lectern_tui_kit::shared::{call_with_key, check_auth};
 
-use super::reads::PAGE_SIZE;
 use super::{Change, Env, Made, consent};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
 use crate::deadlines::extensions;
 use crate::grading::{offline, submissions};
-
-/// A course's assignments and its number of pending extension requests, for the home screen.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Agenda {
-    /// The assignments, in the order of their due dates.
-    pub assignments: Vec<v1::Assignment>,
-    /// The number of undecided requests for an extension.
-    pub time_requests: u32,
-}
-
-/// The data of an assignment's charts.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Charts {
-    /// The distribution of scores.
-    pub statistics: v1::GetStatisticsResponse,
-    /// The submission times and failed tests. `None` if the server is older than version 0.3.
-    pub activity: Option<v1::GetActivityResponse>,
-}
-
-/// A course's people and materials.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Directory {
-    /// The people whom the user can see.
-    pub people: Vec<v1::Enrollment>,
-    /// The materials, in course order.
-    pub materials: Vec<v1::Material>,
-}
 
 /// A score that was typed into a cell of the gradebook.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,56 +26,6 @@ pub struct TypedScore {
     pub base_revision: u64,
     /// The student's number of attempts when typing began.
     pub attempts: u32,
-}
-
-/// Counts a course's undecided requests for an extension. Returns 0 on an error, since older servers don't support
-/// these requests.
-pub(super) async fn pending_time_requests(session: &Session, course: &str) -> u32 {
-    let request = |page_token| v1::ListTimeRequestsRequest {
-        course: course.to_owned(),
-        pending_only: true,
-        page_size: PAGE_SIZE,
-        page_token,
-        ..Default::default()
-    };
-    let requests = pages::all(session, request).await.unwrap_or_default();
-    u32::try_from(requests.len()).unwrap_or(u32::MAX)
-}
-
-pub(super) async fn charts(
-    session: &Session,
-    hw: &AssignmentRef,
-    reply: &Reply<Instructor>,
-) -> Result<Charts, Failure> {
-    let AssignmentRef { course, assignment } = hw.clone();
-    let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
-    let statistics = call(session, request, reply).await?;
-    let activity = match session.call(v1::GetActivityRequest { course, assignment }).await {
-        Err(error) if error.is_unknown_call() || error.is_permanent_refusal() => None,
-        result => Some(check_auth(result, reply).await?),
-    };
-    Ok(Charts { statistics, activity })
-}
-
-pub(super) async fn directory(
-    session: &Session,
-    course: &str,
-    reply: &Reply<Instructor>,
-) -> Result<Directory, Failure> {
-    let people = |page_token| v1::ListEnrollmentsRequest {
-        course: course.to_owned(),
-        page_size: PAGE_SIZE,
-        page_token,
-        ..Default::default()
-    };
-    let materials = |page_token| v1::ListMaterialsRequest {
-        course: course.to_owned(),
-        page_size: PAGE_SIZE,
-        page_token,
-        ..Default::default()
-    };
-    let people = list_all(session, people, reply).await?;
-    Ok(Directory { people, materials: list_all(session, materials, reply).await? })
 }
 
 /// Sends several changes from one form in order, and stops at the first that fails.

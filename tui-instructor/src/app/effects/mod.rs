@@ -33,9 +33,7 @@ use crate::ui::private_files;
 
 pub use crate::grading::marking::work::MAX_SHOWN_FILES;
 pub use changes::{Change, Made};
-#[cfg(test)]
-pub use daily::{Agenda, Directory};
-pub use daily::{Charts, TypedScore};
+pub use daily::TypedScore;
 pub use reads::{Message, Read, account_counts, grade_counts, roster_counts, team_counts};
 
 /// How long `Effect::Pause` waits. This is longer than the repeat interval of a key that is held down.

@@ -13,7 +13,6 @@ use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
-use super::daily::{self, Agenda, Charts, Directory};
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
@@ -34,8 +33,6 @@ use crate::grading::submissions::diff;
 use crate::grading::submissions::diff::{Base, Diff};
 use crate::people::roster::registrar;
 use crate::people::roster::registrar::{RosterImportOptions, RosterImportPlan};
-use crate::people::student;
-use crate::people::student::StudentReport;
 use crate::quizzes::bank;
 use crate::quizzes::bank::command::first_line;
 use crate::results::final_grades;
@@ -178,23 +175,6 @@ reads! {
     /// A course's assignments, in the order of their due dates.
     Assignments(course: String) => Vec<v1::Assignment> {
         assignments(session, &course, reply).await?
-    }
-    /// A course's assignments and pending requests, for the home screen.
-    Agenda(course: String) of course: String => Agenda {
-        let assignments = assignments(session, &course, reply).await?;
-        Agenda { assignments, time_requests: daily::pending_time_requests(session, &course).await }
-    }
-    /// The data of the home screen's charts for an assignment.
-    Charts(hw: AssignmentRef) of hw: AssignmentRef => Box<Charts> {
-        Box::new(daily::charts(session, &hw, reply).await?)
-    }
-    /// A course's people and materials, for the finder.
-    Directory(course: String) of course: String => Directory {
-        daily::directory(session, &course, reply).await?
-    }
-    /// One student's grades, extensions, allowances and questions.
-    Student(course: String, user: String) => Box<StudentReport> {
-        Box::new(check_auth(student::fetch(&course, &user, session).await, reply).await?)
     }
     /// Loads an assignment.
     Assignment(hw: AssignmentRef) => v1::Assignment {
@@ -772,8 +752,7 @@ pub fn grade_counts(answer: &v1::ChangeGradesResponse) -> Vec<(u32, &'static str
 
 /// Returns the summary counts of a roster import.
 pub fn roster_counts(answer: &v1::ImportRosterResponse) -> Vec<(u32, &'static str)> {
-    let is_shown = |(name, count): &(&str, u32)| *count > 0 || !registrar::RARE_TOTALS.contains(name);
-    registrar::totals(answer).into_iter().filter(is_shown).map(|(name, count)| (count, name)).collect()
+    crate::ui::import_rows::counts(&registrar::totals(answer))
 }
 
 /// Returns the summary counts of a team import.

@@ -219,7 +219,7 @@ impl Listing<Instructor> for Assignments {
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
             (OVERRIDES, Some(assignment)) => {
                 // The form for a new extension finds students by name.
-                cx.run(Effect::Read(Read::Directory(self.course.clone())));
+                crate::people::roster::load(&self.course, cx);
                 cx.push(screen_of(Overrides { hw: hw(assignment) }));
             }
             (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),

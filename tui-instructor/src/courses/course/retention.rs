@@ -3,13 +3,14 @@
 
 use std::fmt::Write as _;
 
-use lectern_cli::json;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
 use lectern_text as text;
-use serde_json::{Value, json};
 
 use crate::courses::course::args::RetentionArgs;
+use crate::ui::deleted_work::retention_json;
+
+pub use crate::ui::deleted_work::{BACKUPS_NOTICE, describe_work, preview_json}; // MOVED
 
 pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
     let course = args.course.as_ref().map(ToString::to_string).unwrap_or_default();
@@ -34,34 +35,9 @@ pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
     session.show(retention_json(&retention), || describe_retention(&retention))
 }
 
-/// Tells the user that deleted work remains in older backups until those backups are pruned.
-pub const BACKUPS_NOTICE: &str = "Backups made before the deletion have it until `lectern-server backup prune` deletes them: after 30 \
-                           nights with the supplied timer.";
-
 /// Describes a course's work, such as `3 submissions and 2 threads (4.0 KiB) of 1 student`.
 pub fn describe_course_work(preview: &v1::PreviewDeletionResponse) -> String {
     format!("{} of {}", describe_work(preview), text::count(preview.people, "student", "students"))
-}
-
-/// Describes one person's work, such as `3 submissions and 2 threads (4.0 KiB)`.
-pub fn describe_work(preview: &v1::PreviewDeletionResponse) -> String {
-    let submissions = text::count(preview.submissions, "submission", "submissions");
-    format!("{submissions} and {} ({})", text::count(preview.threads, "thread", "threads"), text::size(preview.bytes))
-}
-
-pub fn preview_json(preview: &v1::PreviewDeletionResponse) -> Value {
-    json!({
-        "submissions": preview.submissions, "threads": preview.threads, "students": preview.people, "bytes": preview.bytes,
-        "retention": preview.retention.as_ref().map(retention_json),
-    })
-}
-
-fn retention_json(retention: &v1::Retention) -> Value {
-    json!({
-        "course": (!retention.course_slug.is_empty()).then_some(&retention.course_slug), "months": retention.months,
-        "default_months": retention.default_months, "least_months": retention.least_months, "deletes_at": json::time(retention.deletes_at_ms),
-        "deleted_at": json::time(retention.deleted_at_ms),
-    })
 }
 
 fn describe_retention(retention: &v1::Retention) -> String {

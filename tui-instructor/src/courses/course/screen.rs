@@ -9,12 +9,12 @@ use ratatui::text::Line;
 
 use super::form;
 use super::keys::{COURSES_SCOPE, TERMS};
-use crate::admin::terms::screen::Terms;
+use crate::admin::terms;
 use crate::app::course_screen::{CourseScreen, Section};
 use crate::app::effects::{Effect, Message, Read};
 use crate::app::program::Cx;
 use crate::legacy::import;
-use crate::legacy::listing::{Listing, Rows, screen_of};
+use crate::legacy::listing::{Listing, Rows};
 use crate::ui::keys::{DELETE_COURSE, IMPORT};
 
 /// Lists all courses on the server.
@@ -64,7 +64,7 @@ impl Listing for Courses {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
-            (TERMS, _) => cx.push(screen_of(Terms)),
+            (TERMS, _) => cx.push(terms::screen::list()),
             (IMPORT, _) => cx.push(import::roster("")),
             (DELETE_COURSE, Some(course)) => cx.push(form::deletion(&course.slug, &course.title)),
             _ => return false,

@@ -2,7 +2,173 @@
 
 pub mod args;
 pub mod command;
+mod form;
 pub mod keys;
 pub mod module_args;
 pub mod openings;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use std::path::{Path, PathBuf};
+
+use lectern_cli::courses::material::replacement;
+use lectern_cli::coursework::transfer;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Error, Query, Result, Session};
+use lectern_tui_kit::shared::material::Library;
+
+/// Shown in place of an empty list of [`Openings`].
+const NO_OPENINGS: &str = "No student has opened it yet.";
+
+/// A course's modules, in course order.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Modules {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Modules {
+    type Output = Vec<v1::Module>;
+    const EVENTS: &[EventKind] = &[EventKind::Module];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListModulesRequest { course: self.course.clone(), ..Default::default() }).await
+    }
+}
+
+/// A course's modules and materials.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Materials {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Materials {
+    type Output = Library;
+    const EVENTS: &[EventKind] = &[EventKind::Module, EventKind::Material];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let modules = Modules { course: self.course.clone() };
+        let materials = v1::ListMaterialsRequest { course: self.course.clone(), ..Default::default() };
+        let (modules, materials) = tokio::try_join!(modules.run(session), session.list(materials))?;
+        Ok(Library { modules, materials })
+    }
+}
+
+/// The students who opened a material.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Openings {
+    /// The course's slug.
+    pub course: String,
+    /// The material's slug.
+    pub material: String,
+}
+
+impl Query for Openings {
+    type Output = Vec<v1::Opening>;
+    const EVENTS: &[EventKind] = &[EventKind::Material];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let Self { course, material } = self.clone();
+        session.list(v1::ListOpeningsRequest { course, material, ..Default::default() }).await
+    }
+}
+
+/// Uploads a file, and adds it to a course as a material.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Add {
+    /// The file to upload.
+    pub file: PathBuf,
+    /// The request, without an upload. An empty slug or title is made from the file.
+    pub request: v1::CreateMaterialRequest,
+}
+
+impl Change for Add {
+    type Output = v1::Material;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let Self { file, mut request } = self;
+        if file.is_dir() {
+            let advice = "add its files one by one, or as a zip file";
+            return Err(Error::usage(format!(
+                "{} is a folder, but a material is a single file; {advice}",
+                file.display()
+            )));
+        }
+        if request.slug.is_empty() {
+            request.slug = slug_of(&file_stem(&file));
+        }
+        if request.title.is_empty() {
+            request.title = title_of(&file);
+        }
+        request.upload_id = transfer::upload(&request.course, &[file], session).await?;
+        Ok(session.call(request).await?.material.unwrap_or_default())
+    }
+}
+
+/// Changes a material, and may replace its file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Update {
+    /// The new file, if any.
+    pub file: Option<PathBuf>,
+    /// The request, without an upload.
+    pub request: v1::UpdateMaterialRequest,
+}
+
+impl Change for Update {
+    type Output = v1::Material;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let Self { file, mut request } = self;
+        if let Some(path) = file {
+            let file = replacement(&AssignmentRef::new(&request.course, &request.material), &path, session).await?;
+            request.upload_id = Some(transfer::upload_named(&request.course, &[file], session).await?);
+        }
+        Ok(session.call(request).await?.material.unwrap_or_default())
+    }
+}
+
+fn delete(course: &str, material: &str) -> v1::DeleteMaterialRequest {
+    v1::DeleteMaterialRequest { course: course.to_owned(), material: material.to_owned() }
+}
+
+fn delete_module(course: &str, module_id: &str) -> v1::DeleteModuleRequest {
+    v1::DeleteModuleRequest { course: course.to_owned(), module_id: module_id.to_owned() }
+}
+
+fn file_stem(file: &Path) -> String {
+    file.file_stem().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// Returns the first heading of a page or notebook, or else the file's name without its extension.
+pub fn title_of(file: &Path) -> String {
+    let heading = lectern_markdown::Format::of(&file.to_string_lossy())
+        .and_then(|format| lectern_markdown::title(&std::fs::read_to_string(file).ok()?, format))
+        .filter(|heading| (1..=MAX_HEADING_CHARS).contains(&heading.chars().count()));
+    heading.unwrap_or_else(|| file_stem(file))
+}
+
+/// A longer heading is a sentence, and may exceed the server's limit for titles.
+const MAX_HEADING_CHARS: usize = 100;
+
+/// Derives a slug of at most 40 characters from `stem`, which is a file name without its extension.
+pub fn slug_of(stem: &str) -> String {
+    let lower = stem.to_lowercase();
+    let parts: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();
+    let slug: String = parts.join("-").chars().take(40).collect();
+    if slug.is_empty() { "material".into() } else { slug }
+}

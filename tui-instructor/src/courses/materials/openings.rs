@@ -1,33 +1,37 @@
 //! The list of students who opened a material, with the time each first opened it.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::OPENINGS_SCOPE;
-use crate::app::effects::{Effect, Message, Read};
-use crate::legacy::listing::{Listing, Rows};
+use super::{NO_OPENINGS, Openings};
+use crate::app::{Cx, Instructor, Rows};
+use crate::ui::section_filter::SectionFilter;
 
-/// The students who opened a material.
-pub struct Openings {
-    /// The course's slug.
-    pub course: String,
-    /// The material that the students opened.
-    pub material: v1::Material,
+/// Returns the screen that lists the students who opened a material.
+pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + use<> {
+    let query = Openings { course: course.to_owned(), material: material.slug.clone() };
+    ListScreen::new(List { query, title: text::clean(&material.title), filter: SectionFilter::new(course) })
 }
 
-impl Listing for Openings {
-    type Row = Opening;
-    type Value = Vec<Opening>;
+struct List {
+    query: Openings,
+    /// The material's title.
+    title: String,
+    filter: SectionFilter<Opening>,
+}
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Material];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
-    const ROW_ACTIONS: &'static [Action] = &[];
+impl Listing<Instructor> for List {
+    type Row = Opening;
+    type Query = Openings;
+
+    const ROW_ACTIONS: &[Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &OPENINGS_SCOPE
@@ -35,7 +39,7 @@ impl Listing for Openings {
 
     fn list(&self) -> Rows<Self> {
         let key = |opening: &Opening| opening.student.clone().unwrap_or_default().user_id;
-        List::new(Table::new(columns(), key, "No student has opened it yet."), "who opened it")
+        LiveTable::new(self.query.clone(), Table::new(columns(), key, NO_OPENINGS), "who opened it")
     }
 
     fn title(&self) -> String {
@@ -43,19 +47,15 @@ impl Listing for Openings {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        format!("Who opened {}", text::clean(&self.material.title))
+        self.filter.heading(&format!("Who opened {}", self.title))
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        self.filter.act(action, rows.table_mut(), cx)
     }
 
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Openings(self.course.clone(), self.material.slug.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Openings(openings) = message { Some(openings) } else { None }
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.filter.answered(rows.table_mut(), cx);
     }
 }
 

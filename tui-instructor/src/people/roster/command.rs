@@ -1,26 +1,21 @@
 //! The `roster` subcommands, which manage the people enrolled in a course.
 
-use std::path::Path;
-
 use lectern_cli::courses::section::SectionArg;
 use lectern_cli::json;
-use lectern_client::BadRow;
 use lectern_proto::v1;
-use lectern_session::args::{CourseArg, ForceArg};
-use lectern_session::{Result, Session, output, pages};
-use lectern_sis::Note;
+use lectern_session::args::CourseArg;
+use lectern_session::{Result, Session, output};
 use lectern_text as text;
-use serde_json::{Map, Value, json};
 
-use super::latecomers;
+use super::args::RosterCommand;
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
-use crate::admin::accounts::command::show_codes;
-use crate::admin::codes::command::{describe_skipped, to_csv};
-use crate::app::cli::ReasonArg;
-use crate::people::roster::args::RosterCommand;
+use super::{latecomers, own_sections, section_of, update};
+use crate::admin::codes;
 use crate::rule_change;
-use crate::ui::table_file;
-use crate::ui::table_file::Export;
+use crate::rule_change::ImportArgs;
+use crate::ui::import_rows::show_import;
+
+pub use crate::ui::import_rows::{format_notes, notes_to_json}; // MOVED
 
 pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
     match command {
@@ -44,21 +39,15 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
                 all_or_nothing,
                 remove_missing,
             };
-            let Some(RosterImportPlan { response, notes, .. }) = registrar::run(&options, consent, session).await?
-            else {
-                return Ok(());
-            };
-            show_import(&response.rows, &registrar::totals(&response), &notes, consent.preview, session)
+            import(&options, consent, session).await
         }
-        RosterCommand::Excuse { course, users, preview } => latecomers::excuse(&course, &users, preview, session).await,
-        RosterCommand::Show { course, user } => crate::people::student::show(&course.to_string(), &user, session).await,
+        RosterCommand::Excuse { .. } | RosterCommand::Show { .. } => unreachable!("`app::dispatch` runs these"),
         RosterCommand::List { course, role, section } => {
             let kind = role.map_or(v1::EnrollmentType::Unspecified, Into::into);
             list(&course, kind, &section, session).await
         }
         RosterCommand::Codes { course, users, renew, output, force } => {
-            let request = v1::IssueCodesRequest { users, course: course.to_string(), renew };
-            issue_codes(request, output.as_deref(), force, session).await
+            codes::command::issue(codes::for_course(&course, users, renew), output.as_deref(), force, session).await
         }
         RosterCommand::Add { course, user, role, section, only_section, invite } => {
             let mut sections = section.into_iter();
@@ -82,28 +71,29 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             Ok(())
         }
         RosterCommand::ExtraTime { course, user, percent, reason } => {
-            let update = v1::UpdateEnrollmentRequest { extra_time_percent: Some(percent), ..empty_update() };
-            update_enrollment(&course, user, reason, update, session).await
+            let request = v1::UpdateEnrollmentRequest {
+                extra_time_percent: Some(percent),
+                ..update(&course, &user, reason.reason)
+            };
+            send(request, session).await
         }
         RosterCommand::Role { course, user, role, reason } => {
             let role = v1::EnrollmentType::from(role).into();
-            let update = v1::UpdateEnrollmentRequest { r#type: Some(role), ..empty_update() };
-            update_enrollment(&course, user, reason, update, session).await
+            let request = v1::UpdateEnrollmentRequest { r#type: Some(role), ..update(&course, &user, reason.reason) };
+            send(request, session).await
         }
         RosterCommand::Limit { course, user, sections, reason } => {
             let only_sections = Some(v1::SectionLimit { sections });
-            let update = v1::UpdateEnrollmentRequest { only_sections, ..empty_update() };
-            update_enrollment(&course, user, reason, update, session).await
+            let request = v1::UpdateEnrollmentRequest { only_sections, ..update(&course, &user, reason.reason) };
+            send(request, session).await
         }
         RosterCommand::Move { course, user, section, reason, consent } => {
             let mut sections = section.into_iter();
             let (section, more_sections) = (sections.next(), sections.collect());
-            let (course, reason) = (course.to_string(), reason.reason);
-            let student = v1::GetStudentRequest { course: course.clone(), user: user.clone() };
             let request =
-                v1::UpdateEnrollmentRequest { course, user, reason, section, more_sections, ..empty_update() };
-            let Some(response) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
-            latecomers::warn_after_move(student, session).await;
+                v1::UpdateEnrollmentRequest { section, more_sections, ..update(&course, &user, reason.reason) };
+            let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
+            latecomers::warn_after_move(v1::GetStudentRequest { course: course.to_string(), user }, session).await;
             let enrollment = response.enrollment.unwrap_or_default();
             session.show(json::enrollment(&enrollment), || {
                 let name = enrollment.person.as_ref().map_or("", |person| &person.name);
@@ -112,93 +102,36 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         }
         RosterCommand::State { course, user, state, reason } => {
             let state = Some(v1::EnrollmentState::from(state).into());
-            let update = v1::UpdateEnrollmentRequest { state, ..empty_update() };
-            update_enrollment(&course, user, reason, update, session).await
+            let request = v1::UpdateEnrollmentRequest { state, ..update(&course, &user, reason.reason) };
+            send(request, session).await
         }
         RosterCommand::Remove { course, user, reason } => {
             let state = Some(v1::EnrollmentState::Deleted.into());
-            let update = v1::UpdateEnrollmentRequest { state, ..empty_update() };
-            update_enrollment(&course, user, reason, update, session).await
+            let request = v1::UpdateEnrollmentRequest { state, ..update(&course, &user, reason.reason) };
+            send(request, session).await
         }
     }
 }
 
-/// Returns an update request that changes nothing, as a base for setting single fields.
-fn empty_update() -> v1::UpdateEnrollmentRequest {
-    v1::UpdateEnrollmentRequest::default()
-}
-
-async fn update_enrollment(
-    course: &CourseArg,
-    user: String,
-    reason: ReasonArg,
-    change: v1::UpdateEnrollmentRequest,
-    session: &Session,
-) -> Result<()> {
-    let request = v1::UpdateEnrollmentRequest { course: course.to_string(), user, reason: reason.reason, ..change };
+async fn send(request: v1::UpdateEnrollmentRequest, session: &Session) -> Result<()> {
     show(&session.call(request).await?.enrollment.unwrap_or_default(), session)
 }
 
-/// Prints the result or preview of an import: its rows, the notes about its files, and the totals.
-pub fn show_import(
-    rows: &[v1::ImportRow],
-    totals: &[(&str, u32)],
-    notes: &[Note],
-    preview: bool,
-    session: &Session,
-) -> Result<()> {
-    let mut value = Map::new();
-    value.insert("preview".into(), preview.into());
-    value.extend(totals.iter().map(|(name, count)| ((*name).to_owned(), Value::from(*count))));
-    value.insert("rows".into(), rows.iter().map(json::import_row).collect());
-    value.insert("notes".into(), notes_to_json(notes));
-    session.show(Value::Object(value), || {
-        let lines = rows.iter().map(|row| {
-            let action = json::enum_name(row.action().as_str_name(), "IMPORT_ACTION");
-            vec![row.line.to_string(), action, row.subject.clone(), row.message.clone()]
-        });
-        let table = text::table(&["line", "action", "who", ""], lines, "The files contain no rows.");
-        let refused = rows.iter().filter(|row| row.action() == v1::ImportAction::Refused).count();
-        let refused = Some(("refused", u32::try_from(refused).unwrap_or(u32::MAX))).filter(|(_, count)| *count > 0);
-        let totals =
-            totals.iter().copied().filter(|(name, count)| *count > 0 || !registrar::RARE_TOTALS.contains(name));
-        let sums = totals.chain(refused).map(|(name, count)| format!("{count} {name}"));
-        let head = if preview { "Nothing was changed. Preview" } else { "Done" };
-        format!("{table}\n\n{}{head}: {}.", format_notes(notes), sums.collect::<Vec<_>>().join(", "))
-    })
-}
-
-/// Converts the notes about imported files to a JSON array.
-pub fn notes_to_json(notes: &[Note]) -> Value {
-    let note = |note: &Note| {
-        json!({
-            "file": note.file, "line": note.line, "subject": note.subject, "message": note.message, "left_out": note.left_out,
-        })
-    };
-    notes.iter().map(note).collect()
-}
-
-/// Formats the notes about imported files as text, listing skipped rows first.
-pub fn format_notes(notes: &[Note]) -> String {
-    let format_group = |left_out: bool, head: &str| {
-        let lines = notes.iter().filter(|note| note.left_out == left_out).map(|note| {
-            let BadRow { location, message } = registrar::bad_row(note);
-            format!("  {}: {}\n", text::clean(&location), text::clean(&message))
-        });
-        let lines: String = lines.collect();
-        if lines.is_empty() { lines } else { format!("{head}\n{lines}\n") }
-    };
-    format_group(true, "Left out:") + &format_group(false, "Please note:")
+async fn import(options: &RosterImportOptions, consent: ImportArgs, session: &Session) -> Result<()> {
+    let RosterImportPlan { mut rosters, mut response, notes, last_line } = registrar::plan(options, session).await?;
+    if !registrar::review(&mut rosters, consent, session).await? {
+        return Ok(());
+    }
+    if !consent.preview {
+        response = registrar::import(rosters, session).await?;
+        registrar::clear_removal_line_numbers(&mut response, last_line);
+    }
+    show_import(&response.rows, &registrar::totals(&response), &notes, consent.preview, session)
 }
 
 async fn list(course: &CourseArg, kind: v1::EnrollmentType, section: &SectionArg, session: &Session) -> Result<()> {
-    let enrollments = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
-        course: course.to_string(),
-        r#type: kind.into(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let request = v1::ListEnrollmentsRequest { course: course.to_string(), r#type: kind.into(), ..Default::default() };
+    let enrollments = session.list(request).await?;
     let enrollments = section.filter(&course.to_string(), enrollments, session).await?;
     let value = json::list("enrollments", enrollments.iter().map(json::enrollment).collect());
     session.show(value, || {
@@ -219,50 +152,6 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, section: &SectionArg
             ]
         });
         text::table(&["username", "name", "role", "state", "section", ""], rows, "Nobody is enrolled yet.")
-    })
-}
-
-/// Formats the sections that a member belongs to. If a teaching assistant is limited to certain sections, lists the
-/// permitted sections instead.
-pub fn section_of(enrollment: &v1::Enrollment) -> String {
-    match &*enrollment.only_sections {
-        [] => own_sections(enrollment),
-        sections => format!("only {}", sections.join(", ")),
-    }
-}
-
-fn own_sections(enrollment: &v1::Enrollment) -> String {
-    [&enrollment.section].into_iter().chain(&enrollment.more_sections).cloned().collect::<Vec<_>>().join(", ")
-}
-
-async fn issue_codes(
-    request: v1::IssueCodesRequest,
-    path: Option<&Path>,
-    force: ForceArg,
-    session: &Session,
-) -> Result<()> {
-    let destination = table_file::destination(path, force)?;
-    let response = session.call(request).await?;
-    let (Some(destination), Some(path)) = (destination, path) else {
-        if path.is_none() {
-            return show_codes(&response, session);
-        }
-        output::bytes(&to_csv(&response.codes));
-        return Ok(());
-    };
-    if response.codes.is_empty() {
-        // Don't overwrite an existing file with an empty one. The existing file may contain codes that are still valid.
-        return show_codes(&response, session);
-    }
-    destination.write(&Export::Codes.encode(&to_csv(&response.codes), path)?, force.force)?;
-    let count = response.codes.len();
-    let value = json!({
-        "path": path.display().to_string(), "count": count, "left_out": response.left_out, "kept": response.kept,
-    });
-    session.show(value, || {
-        let codes = text::count(count, "code", "codes");
-        let others = describe_skipped(&response).map(|others| format!("\n{others}")).unwrap_or_default();
-        format!("Saved {codes} to {}. Only you can read the file.{others}", path.display())
     })
 }
 

@@ -3,26 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_client::Code;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session, output, pages};
+use lectern_session::{Result, Session, output};
 use lectern_sis::Note;
 use lectern_text as text;
-use serde_json::json;
-
-use crate::deadlines::extensions;
-use crate::people::student::LATE_JOINER_REASON;
-use crate::results::gradebook;
 
 /// The maximum number of students to name in the suggested `roster excuse` command.
 const MAX_NAMES_SHOWN: usize = 5;
-
-/// The feature level from which the server says who was away, by their own dates.
-const AWAY_LEVEL: u32 = 11;
-
-/// The students to excuse, keyed by assignment slug.
-type Excused = BTreeMap<String, Vec<v1::PersonRef>>;
 
 /// Returns a note listing the past-due assignments that new students have missed, or `None` if there are none.
 pub async fn missed_work_note(course: &str, newcomers: &[String], session: &Session) -> Result<Option<Note>> {
@@ -75,10 +62,9 @@ pub struct Deadlines {
 impl Deadlines {
     /// Fetches the deadlines of the assignments whose slugs are wanted.
     pub async fn fetch(course: &str, is_wanted: impl Fn(&str) -> bool, session: &Session) -> Result<Self> {
-        let request =
-            |page_token| v1::ListAssignmentsRequest { course: course.to_owned(), page_token, ..Default::default() };
+        let request = v1::ListAssignmentsRequest { course: course.to_owned(), ..Default::default() };
         let mut deadlines = Self::default();
-        for assignment in pages::all(session, request).await? {
+        for assignment in session.list(request).await? {
             let Some(settings) = assignment.settings.filter(|it| it.published && is_wanted(&assignment.slug)) else {
                 continue;
             };
@@ -105,6 +91,11 @@ impl Deadlines {
         let last = sections.filter_map(|section| self.met.get(slug)?.get(section)).max();
         last.is_some_and(|at_ms| *at_ms < student.created_at_ms)
             || student.person.as_ref().is_some_and(|it| self.away.contains(&(slug.into(), it.user_id.clone())))
+    }
+
+    /// Returns true if an assignment was due before the student joined.
+    pub fn was_due_before(&self, slug: &str, student: &v1::Enrollment) -> bool {
+        self.due.get(slug).is_some_and(|due_at_ms| *due_at_ms < student.created_at_ms)
     }
 
     fn earliest(&self) -> impl Iterator<Item = (i64, &str)> {
@@ -142,68 +133,6 @@ fn meeting_times(rows: Vec<v1::AttendanceRow>) -> BTreeMap<String, i64> {
         }
     }
     times
-}
-
-/// Excuses students from assignments that were due while they were not enrolled. An empty `users` means all students.
-/// Work that was already submitted or graded still counts.
-pub async fn excuse(course: &CourseArg, users: &[String], preview: bool, session: &Session) -> Result<()> {
-    let excused = find_missed_work(course, users, session).await?;
-    if !preview {
-        for (slug, students) in &excused {
-            let assignment = AssignmentRef { course: course.to_string(), assignment: slug.clone() };
-            let ids: Vec<&str> = students.iter().map(|student| &*student.user_id).collect();
-            extensions::command::excuse(&assignment, &ids, LATE_JOINER_REASON, session).await?;
-        }
-    }
-    let rows =
-        excused.iter().flat_map(|(slug, students)| students.iter().map(move |student| (slug, &student.username)));
-    let value = rows.clone().map(|(slug, username)| json!({"assignment": slug, "student": username}));
-    session.show(json!({"preview": preview, "excused": value.collect::<Vec<_>>()}), || {
-        let rows = rows.map(|(slug, username)| vec![username.clone(), slug.clone()]);
-        let empty_message = "No student missed work that was due before they joined.";
-        let table = text::table(&["student", "excused from"], rows, empty_message);
-        if preview { format!("{table}\n\nNothing was changed.") } else { table }
-    })
-}
-
-async fn find_missed_work(course: &CourseArg, users: &[String], session: &Session) -> Result<Excused> {
-    let deadlines = Deadlines::fetch(&course.to_string(), |_| true, session).await?;
-    let book = gradebook::command::fetch_all(course, session).await?;
-    let members = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
-    let members: BTreeMap<String, v1::Enrollment> =
-        members.into_iter().filter_map(|member| Some((member.person.clone()?.user_id, member))).collect();
-    let matches_user =
-        |student: &v1::PersonRef, user: &str| student.user_id == user || user.eq_ignore_ascii_case(&student.username);
-    for user in users {
-        if !book.rows.iter().any(|row| row.student.as_ref().is_some_and(|student| matches_user(student, user))) {
-            return Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("{course} has no student `{user}`")));
-        }
-    }
-    let knows_absences = session.has_feature_level(AWAY_LEVEL).await?;
-    let mut excused = Excused::new();
-    for row in &book.rows {
-        let Some(student) = &row.student else { continue };
-        let names_student = |user: &String| matches_user(student, user);
-        let Some(member) = members.get(&student.user_id) else { continue };
-        if !users.is_empty() && !users.iter().any(names_student) {
-            continue;
-        }
-        for (column, cell) in book.columns.iter().zip(&row.cells) {
-            let due_before_joining =
-                deadlines.due.get(&column.slug).is_some_and(|due_at_ms| *due_at_ms < member.created_at_ms);
-            let was_away =
-                cell.away || (due_before_joining && !knows_absences) || deadlines.met_before(&column.slug, member);
-            if was_away && cell.attempts == 0 && cell.score.is_none() && !cell.excused {
-                excused.entry(column.slug.clone()).or_default().push(student.clone());
-            }
-        }
-    }
-    Ok(excused)
 }
 
 #[cfg(test)]

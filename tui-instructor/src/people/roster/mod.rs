@@ -2,13 +2,19 @@
 
 pub mod args;
 pub mod command;
+pub mod form;
+mod import;
 pub mod keys;
 pub mod latecomers;
 pub mod registrar;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
 
 use lectern_proto::v1::{self, EventKind};
 use lectern_session::{Query, Result, Session};
+
+use crate::app::{Cx, Job};
 
 /// A course's enrolments.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,5 +40,52 @@ impl Query for Roster {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         session.list(v1::ListEnrollmentsRequest { course: self.course.clone(), ..Default::default() }).await
+    }
+}
+
+/// Loads a course's people into the model's cache.
+pub fn load(course: &str, cx: &mut Cx<'_>) {
+    let slug = course.to_owned();
+    let job = Job::query(Roster::of(course), |people, cx| {
+        if cx.model.account.signed_in {
+            cx.model.cache.people.insert(slug, people);
+        }
+    });
+    cx.start_for_model(job.quiet());
+}
+
+/// Returns an update of an enrolment that changes nothing, as a base for setting single fields.
+pub fn update(course: &str, user: &str, reason: String) -> v1::UpdateEnrollmentRequest {
+    v1::UpdateEnrollmentRequest { course: course.to_owned(), user: user.to_owned(), reason, ..Default::default() }
+}
+
+/// Formats the sections that a member belongs to. If a teaching assistant is limited to certain sections, lists the
+/// permitted sections instead.
+pub fn section_of(enrollment: &v1::Enrollment) -> String {
+    match &*enrollment.only_sections {
+        [] => own_sections(enrollment),
+        sections => format!("only {}", sections.join(", ")),
+    }
+}
+
+fn own_sections(enrollment: &v1::Enrollment) -> String {
+    [&enrollment.section].into_iter().chain(&enrollment.more_sections).cloned().collect::<Vec<_>>().join(", ")
+}
+
+/// Returns true if the person is a student with a row in the gradebook.
+pub fn has_page(who: &v1::Enrollment) -> bool {
+    who.r#type() == v1::EnrollmentType::Student
+        && !matches!(who.state(), v1::EnrollmentState::Inactive | v1::EnrollmentState::Deleted)
+}
+
+/// Returns the display label for an enrolment's state.
+fn state_label(row: &v1::Enrollment) -> &'static str {
+    match row.state() {
+        v1::EnrollmentState::Invited => "invited",
+        v1::EnrollmentState::Active => "enrolled",
+        v1::EnrollmentState::Completed => "completed",
+        v1::EnrollmentState::Inactive => "inactive",
+        v1::EnrollmentState::Deleted => "removed",
+        v1::EnrollmentState::Unspecified => "",
     }
 }

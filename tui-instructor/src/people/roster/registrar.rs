@@ -2,22 +2,24 @@
 //! course's rows are sent as one ordinary roster import.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use jiff::Timestamp;
 use lectern_cli::courses::course;
-use lectern_client::{BadRow, Code};
+use lectern_client::BadRow;
 use lectern_proto::v1::{
     self, EnrollmentState, EnrollmentType, ImportAction, ImportRosterRequest, ImportRosterResponse,
 };
 use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, input, pages};
+use lectern_session::{Error, Query as _, Result, Session};
 use lectern_sis::{Enrollment, File, FileError, Note, Person, Role, Roster, read_people, read_roster};
 use lectern_text as text;
 
-use super::latecomers;
-use crate::rule_change;
-use crate::rule_change::args::ImportArgs;
+use super::{Roster as Members, latecomers};
+use crate::rule_change::{self, ImportArgs};
+use crate::ui::import_rows::{display_name, is_refused, refused_row, require_all};
+
+pub use crate::ui::import_rows::{bad_file, bad_row, bad_rows, read_file}; // MOVED
 
 /// The advice added to the error when an import fails partway.
 const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";
@@ -25,9 +27,6 @@ const RESUME_ADVICE: &str = "import again to continue: what was imported is kept
 const MAX_COURSES_SHOWN: usize = 5;
 /// The maximum number of notes about people whose name differs in the files.
 const MAX_RENAMED_SHOWN: usize = 20;
-
-/// The totals that a summary names only if they aren't 0.
-pub const RARE_TOTALS: [&str; 2] = ["removed", "deactivated"];
 
 /// The files and options of a roster import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -81,69 +80,14 @@ pub fn people_csv(file: File) -> Result<Vec<u8>> {
     Ok(people.to_csv(|_| true))
 }
 
-/// Reads a file to import, and keeps its file name for use in messages.
-pub fn read_file(path: &Path) -> Result<File> {
-    Ok(File { name: display_name(path), bytes: input::read_bytes(path)? })
-}
-
-fn display_name(path: &Path) -> String {
-    let name = path.file_name().filter(|name| *name != "-");
-    name.map_or_else(|| "the file".into(), |name| name.to_string_lossy().into_owned())
-}
-
-/// Returns the `BAD_ROWS` error for a file that isn't the expected kind of table.
-#[allow(clippy::needless_pass_by_value, reason = "`map_err` passes the error by value")]
-pub fn bad_file(refused: FileError) -> Error {
-    Error::refused(Code::InvalidArgument, "BAD_ROWS", refused.to_string())
-}
-
-/// Returns a `BAD_ROWS` error that lists `rows`.
-pub fn bad_rows(rows: Vec<BadRow>) -> Error {
-    let message = format!("nothing was imported: {}", text::count(rows.len(), "problem", "problems"));
-    let (code, reason, metadata) = (Code::InvalidArgument, "BAD_ROWS".to_owned(), BTreeMap::new());
-    Error::Refused { code, reason, message, metadata, rows }
-}
-
-/// Converts a note into a `BadRow` with the note's file, line and message.
-pub fn bad_row(note: &Note) -> BadRow {
-    let line = if note.line == 0 { String::new() } else { format!(", line {}", note.line) };
-    let subject = if note.subject.is_empty() { String::new() } else { format!(" ({})", note.subject) };
-    BadRow { location: format!("{}{line}{subject}", note.file), message: note.message.clone() }
-}
-
-/// Returns true if the import may skip rows. Fails if `all_or_nothing` is set and `notes` already reports skipped rows.
-pub fn require_all(notes: &[Note], all_or_nothing: bool) -> Result<bool> {
-    let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(bad_row).collect();
-    if all_or_nothing && !bad.is_empty() { Err(bad_rows(bad)) } else { Ok(!all_or_nothing) }
-}
-
-/// Fails if the server rejected every row of a non-empty import.
-pub fn require_some(rows: &[v1::ImportRow]) -> Result<()> {
-    if rows.is_empty() || !rows.iter().all(is_refused) {
-        Ok(())
-    } else {
-        Err(bad_rows(rows.iter().map(refused_row).collect()))
-    }
-}
-
-/// Plans an import, then runs it unless it is a preview. Returns `None` if the user cancels.
-pub async fn run(
-    options: &RosterImportOptions,
-    consent: ImportArgs,
-    session: &Session,
-) -> Result<Option<RosterImportPlan>> {
-    let mut planned = plan(options, session).await?;
-    for roster in &mut planned.rosters {
-        if !rule_change::command::confirm_import(roster, consent, session).await? {
-            return Ok(None);
+/// Shows how each roster would change grades, and asks if needed. Returns false if the user cancels a subcommand.
+pub async fn review(rosters: &mut [ImportRosterRequest], consent: ImportArgs, session: &Session) -> Result<bool> {
+    for roster in rosters {
+        if !rule_change::confirm_import(roster, consent, session).await? {
+            return Ok(false);
         }
     }
-    if consent.preview {
-        return Ok(Some(planned));
-    }
-    let mut response = import(planned.rosters.clone(), session).await?;
-    clear_removal_line_numbers(&mut response, planned.last_line);
-    Ok(Some(RosterImportPlan { response, ..planned }))
+    Ok(true)
 }
 
 /// Previews an import without changing anything. The result includes notes about effects that the user may not expect.
@@ -155,8 +99,7 @@ pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<Ro
         return Err(bad_file(FileError { file: display_name(&options.enrollments), problem }));
     }
     let courses = if options.course.is_empty() {
-        let request = |page_token| v1::ListCoursesRequest { all: true, page_token, ..Default::default() };
-        pages::all(session, request).await?
+        session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await?
     } else {
         vec![course::get(&CourseArg::new(&options.course), session).await?]
     };
@@ -226,17 +169,9 @@ fn is_enrollment(row: &v1::ImportRow, slug: &str, last_line: u64) -> bool {
 }
 
 /// Clears the line numbers of generated removals, which don't correspond to any line of the file.
-fn clear_removal_line_numbers(response: &mut ImportRosterResponse, last_line: u64) {
+pub fn clear_removal_line_numbers(response: &mut ImportRosterResponse, last_line: u64) {
     let removals = response.rows.iter_mut().filter(|row| row.action() == ImportAction::Delete && row.line > last_line);
     removals.for_each(|row| row.line = 0);
-}
-
-fn is_refused(row: &v1::ImportRow) -> bool {
-    row.action() == ImportAction::Refused
-}
-
-fn refused_row(row: &v1::ImportRow) -> BadRow {
-    BadRow { location: format!("line {} ({})", row.line, row.subject), message: row.message.clone() }
 }
 
 /// Imports the rosters one course at a time, and returns the combined response.
@@ -462,12 +397,7 @@ async fn build_request(
     session: &Session,
     notes: &mut Vec<Note>,
 ) -> Result<(ImportRosterRequest, BTreeSet<u64>)> {
-    let members = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
-        course: slug.to_owned(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let members = Members::of(slug).run(session).await?;
     let covers_whole_file = rows.len() == roster.enrollments.len();
     let mut rows: Vec<Enrollment> = rows.into_iter().cloned().collect();
     let known = match_by_email(&mut rows, &roster.people.people, &members);

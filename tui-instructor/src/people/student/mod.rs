@@ -1,22 +1,75 @@
 //! Gathers everything about one student in a course, for `roster show` and the student's page.
 
+pub mod command;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
 
-use lectern_cli::deadlines::late_rule::{balances, balances_json};
+use lectern_cli::deadlines::late_rule::balances;
 use lectern_cli::grading::course_grade::current_grade;
-use lectern_cli::json;
 use lectern_items::format_span;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, pages};
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
 use lectern_text as text;
-use serde_json::{Value, json};
 
-use super::roster::command::section_of;
 use super::roster::latecomers::Deadlines;
+use super::roster::section_of;
+use crate::assignments::assignment::activity::explain_old_server;
 
 /// The reason recorded in the audit trail when a student is excused from work that was due before they joined.
 pub const LATE_JOINER_REASON: &str = "joined after it was due";
+
+/// Everything about one student.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Student {
+    /// The course's slug.
+    pub course: String,
+    /// A username or id.
+    pub user: String,
+}
+
+impl Query for Student {
+    type Output = StudentReport;
+    const EVENTS: &[EventKind] = &[
+        EventKind::Assignment,
+        EventKind::Enrollment,
+        EventKind::Grade,
+        EventKind::Grading,
+        EventKind::Submission,
+        EventKind::Thread,
+    ];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let course = &self.course;
+        let request = v1::GetStudentRequest { course: course.clone(), user: self.user.clone() };
+        let mut report = StudentReport::new(session.call(request).await.map_err(explain_old_server)?);
+        let user_id = report.enrollment.person.clone().unwrap_or_default().user_id;
+        let request = v1::ListAllowancesRequest { course: course.clone(), user: user_id.clone(), ..Default::default() };
+        report.allowances = session.call(request).await?.students.pop().unwrap_or_default().allowances;
+        let undated =
+            report.work.iter().filter(|it| it.dates.due_at_ms.is_none() && it.cell.score.is_none() && !it.cell.excused);
+        let undated: Vec<String> = undated.map(|work| work.column.slug.clone()).collect();
+        if !undated.is_empty() {
+            report.deadlines = Deadlines::fetch(course, |slug| undated.iter().any(|it| it == slug), session).await?;
+        }
+        report.threads = session.list(v1::ListThreadsRequest { course: course.clone(), ..Default::default() }).await?;
+        report.threads.retain(|thread| thread.author.as_ref().is_some_and(|author| author.user_id == user_id));
+        Ok(report)
+    }
+}
+
+impl Student {
+    /// Creates the query for a student of the course with this slug.
+    pub fn of(course: &str, user: &str) -> Self {
+        Self { course: course.to_owned(), user: user.to_owned() }
+    }
+}
 
 /// One student's enrolment, grades, allowances and discussion threads in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -136,69 +189,4 @@ pub fn thread_state(thread: &v1::Thread) -> &'static str {
         v1::ThreadState::Answered => "answered",
         v1::ThreadState::Resolved | v1::ThreadState::Unspecified => "resolved",
     }
-}
-
-/// Reads a student's report. `user` is a username or id.
-pub async fn fetch(course: &str, user: &str, session: &Session) -> Result<StudentReport> {
-    let request = v1::GetStudentRequest { course: course.into(), user: user.into() };
-    let mut report = StudentReport::new(
-        session.call(request).await.map_err(crate::assignments::assignment::activity::explain_old_server)?,
-    );
-    let user_id = report.enrollment.person.clone().unwrap_or_default().user_id;
-    let request = v1::ListAllowancesRequest { course: course.into(), user: user_id.clone(), ..Default::default() };
-    report.allowances = session.call(request).await?.students.pop().unwrap_or_default().allowances;
-    let undated =
-        report.work.iter().filter(|it| it.dates.due_at_ms.is_none() && it.cell.score.is_none() && !it.cell.excused);
-    let undated: Vec<String> = undated.map(|work| work.column.slug.clone()).collect();
-    if !undated.is_empty() {
-        report.deadlines = Deadlines::fetch(course, |slug| undated.iter().any(|it| it == slug), session).await?;
-    }
-    let request = |page_token| v1::ListThreadsRequest {
-        course: course.to_owned(),
-        page_size: 500,
-        page_token,
-        ..Default::default()
-    };
-    report.threads = pages::all(session, request).await?;
-    report.threads.retain(|thread| thread.author.as_ref().is_some_and(|author| author.user_id == user_id));
-    Ok(report)
-}
-
-/// Runs `roster show`.
-pub async fn show(course: &str, user: &str, session: &Session) -> Result<()> {
-    let report = fetch(course, user, session).await?;
-    let value = json!({
-        "enrollment": json::enrollment(&report.enrollment),
-        "total": json::total(Some(&report.total)),
-        "allowances": balances_json(&report.allowances),
-        "work": report.work.iter().map(work_json).collect::<Vec<_>>(),
-        "threads": report.threads.iter().map(json::thread).collect::<Vec<_>>(),
-    });
-    session.show(value, || {
-        let name = report.enrollment.person.clone().unwrap_or_default().name;
-        let [identity, standing] = report.facts().map(|facts| facts.join(", "));
-        let work = report.work.iter().map(|work| {
-            let due = text::optional_time(work.dates.due_at_ms);
-            vec![work.column.slug.clone(), due, work.status().into(), work.score(), work.notes()]
-        });
-        let work = text::table(&["assignment", "due", "state", "score", "notes"], work, "No assignments yet.");
-        let threads = report.threads.iter().map(|thread| {
-            vec![format!("{course}/{}", thread.number), thread.title.clone(), thread_state(thread).into()]
-        });
-        let threads = text::table(&["thread", "title", "state"], threads, "No questions.");
-        let heading = format!("{name} ({identity})\n{standing}");
-        format!("{}\n\n{work}\n\n{threads}", heading.trim_end())
-    })
-}
-
-fn work_json(work: &StudentWork) -> Value {
-    let (cell, extension) = (&work.cell, work.dates.extension.unwrap_or_default());
-    json!({
-        "assignment": work.column.slug, "title": work.column.title, "due_at": json::time(work.dates.due_at_ms),
-        "score": json::score(cell.score), "points_possible": json::score(Some(work.column.points_possible)),
-        "posted": cell.posted, "late": cell.late, "missing": cell.missing, "excused": cell.excused,
-        "needs_grading": cell.needs_grading, "hidden": cell.hidden, "late_days": work.dates.late_days,
-        "has_extension": work.dates.extension.is_some(), "extra_attempts": extension.extra_attempts,
-        "extra_seconds": extension.extra_seconds,
-    })
 }

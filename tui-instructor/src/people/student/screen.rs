@@ -1,28 +1,25 @@
 //! One student's page: grades, extensions, late days and questions.
 
-use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::action::{Action, OPEN, Scope, panel_index};
+use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
 use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
-use crate::app::effects::{Effect, Message, Read};
+use super::{LATE_JOINER_REASON, Student, StudentReport, StudentWork, thread_state};
 use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
+use crate::app::{Cx, Instructor, Job};
 use crate::assignments::assignment::batch;
-use crate::deadlines::extensions::screen::ExtensionLoader;
+use crate::deadlines::extensions::{self, Extensions};
 use crate::grading::marking::screen::GradingScreen;
-use crate::people::student::{LATE_JOINER_REASON, StudentReport, StudentWork, thread_state};
 use crate::results::formulas::course_grade::CourseGradeScreen;
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
 use crate::ui::{charts, labels};
@@ -35,10 +32,9 @@ const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
 pub struct StudentScreen {
     course: String,
     student: v1::PersonRef,
-    work: List<StudentWork, Box<StudentReport>>,
+    work: LiveTable<Student, StudentWork>,
     threads: Table<v1::Thread>,
     is_on_threads: bool,
-    extension_loader: ExtensionLoader,
 }
 
 impl StudentScreen {
@@ -48,17 +44,12 @@ impl StudentScreen {
         Self {
             course: course.to_owned(),
             student: student.clone(),
-            work: List::<StudentWork, Box<StudentReport>>::with_rows(table, "the student", |report| {
+            work: LiveTable::with_rows(Student::of(course, &student.username), table, "the student", |report| {
                 report.work.clone()
             }),
             threads: Table::new(thread_columns(), |thread: &v1::Thread| thread.number.to_string(), "No questions."),
             is_on_threads: false,
-            extension_loader: ExtensionLoader::default(),
         }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.work.ask(cx, Effect::Read(Read::Student(self.course.clone(), self.student.username.clone())));
     }
 
     fn hw(&self, assignment: String) -> AssignmentRef {
@@ -86,12 +77,17 @@ impl StudentScreen {
         }
     }
 
-    fn extend(&mut self, cx: &mut Cx<'_>) {
+    fn extend(&self, cx: &mut Cx<'_>) {
         let mut slugs = self.selected_slugs();
         if slugs.len() > 1 {
             cx.push(batch::more_time(&self.course, slugs, vec![self.student.clone()]));
         } else if let Some(hw) = slugs.pop().map(|slug| self.hw(slug)) {
-            self.extension_loader.load(hw, self.student.clone(), cx);
+            let student = self.student.clone();
+            cx.start(Job::query(Extensions::of(&hw), move |all, cx| {
+                let is_theirs = |it: &v1::Override| it.student.as_ref().is_some_and(|it| it.user_id == student.user_id);
+                let existing = all.into_iter().find(is_theirs).unwrap_or_default();
+                cx.push(extensions::screen::form(&hw, &v1::Override { student: Some(student), ..existing }, cx.model));
+            }));
         }
     }
 
@@ -132,12 +128,12 @@ impl Screen<Instructor> for StudentScreen {
         Some(reason.into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.work]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.work.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -154,7 +150,6 @@ impl Screen<Instructor> for StudentScreen {
             EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course, &self.student)),
             SELECT_ROW => self.work.table_mut().toggle_mark(),
             NEXT_PANEL => self.is_on_threads = !self.is_on_threads,
-            REFRESH => self.load(cx),
             _ => match panel_index(action) {
                 Some(index) => self.is_on_threads = index == 1,
                 None => return self.part_mut().is_some_and(|part| part.act(action)),
@@ -171,26 +166,9 @@ impl Screen<Instructor> for StudentScreen {
         if self.is_on_threads { Some(&mut self.threads) } else { Some(&mut self.work) }
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Student(result) => {
-                if let Some(report) = self.work.finish(request, result) {
-                    self.threads.set_rows(report.threads.clone());
-                }
-                if self.work.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Overrides(result) => self.extension_loader.finish(request, result, cx),
-            _ => {}
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission, Thread};
-        let kinds = [Assignment, Enrollment, Grade, Grading, Submission, Thread];
-        if concerns(change, cx.model.course_id(&self.course), &kinds) {
-            self.load(cx);
+    fn answered(&mut self, _cx: &mut Cx<'_>) {
+        if let Some(report) = self.work.live().arrived() {
+            self.threads.set_rows(report.threads.clone());
         }
     }
 

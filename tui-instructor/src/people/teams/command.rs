@@ -3,14 +3,12 @@
 use lectern_cli::courses::team;
 use lectern_proto::v1;
 use lectern_session::{Error, Result, Session};
-use lectern_sis::{Teams, read_teams};
 use serde_json::json;
 
-use super::latecomers;
-use crate::people::roster::command::show_import;
-use crate::people::roster::registrar;
-use crate::people::teams::args::TeamCommand;
+use super::args::TeamCommand;
+use super::{Teams, import, latecomers};
 use crate::rule_change;
+use crate::ui::import_rows::{require_some, show_import};
 
 pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
     match command {
@@ -26,36 +24,27 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             show_set(&session.call(request).await?.team_set.unwrap_or_default(), session)
         }
         TeamCommand::Set { course, team_set, team, members, consent } => {
-            let request = v1::SetTeamRequest {
-                course: course.to_string(),
-                team_set: team_set.clone(),
-                team,
-                members,
-                base_revision: None,
-                lower: false,
-            };
-            let Some(response) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
+            let teams = Teams::of(&course, &team_set);
+            let request = teams.set_members(&team, members, None);
+            let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
             let set = response.team.unwrap_or_default();
             team::show(&set, session)?;
-            latecomers::warn_after_team_change(&course, &team_set, &set, session).await;
+            latecomers::warn_after_team_change(&teams, &set, session).await;
             Ok(())
         }
         TeamCommand::Draw { course, team_set, size } => {
-            let request = v1::DrawTeamsRequest { course: course.to_string(), team_set, size };
-            let drawn = session.call(request).await?;
+            let drawn = session.call(Teams::of(&course, &team_set).draw(size)).await?;
             let value = json!({"teams": drawn.teams, "students": drawn.students});
             session.show(value, || team::describe_draw(&drawn))
         }
         TeamCommand::Import { course, team_set, file, all_or_nothing, consent } => {
-            let Teams { csv, notes } = read_teams(&registrar::read_file(&file)?).map_err(registrar::bad_file)?;
-            let partial = registrar::require_all(&notes, all_or_nothing)?;
-            let (course, preview) = (course.to_string(), consent.preview);
-            let mut request = v1::ImportTeamsRequest { course, team_set, csv, partial, ..Default::default() };
-            if !rule_change::command::confirm_import(&mut request, consent, session).await? {
+            let (mut request, notes) = import::read(&Teams::of(&course, &team_set), &file, all_or_nothing)?;
+            let preview = consent.preview;
+            if !rule_change::confirm_import(&mut request, consent, session).await? {
                 return Ok(());
             }
             let response = session.call(v1::ImportTeamsRequest { preview, ..request }).await?;
-            registrar::require_some(&response.rows)?;
+            require_some(&response.rows)?;
             let totals = [("teams", response.teams), ("moved", response.moved), ("unchanged", response.unchanged)];
             show_import(&response.rows, &totals, &notes, preview, session)
         }
@@ -63,13 +52,12 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             Err(Error::usage("--dry-run needs the name of a team"))
         }
         TeamCommand::Delete { course, team_set, team: None, .. } => {
-            let request = v1::DeleteTeamSetRequest { course: course.to_string(), team_set: team_set.clone() };
-            session.call(request).await?;
+            session.call(Teams::of(&course, &team_set).delete_set()).await?;
             session.show(json!({"deleted": team_set}), || format!("Deleted the set {team_set} and its teams."))
         }
         TeamCommand::Delete { course, team_set, team: Some(team), consent } => {
-            let request = v1::DeleteTeamRequest { course: course.to_string(), team_set, team: team.clone() };
-            let Some(_) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
+            let request = Teams::of(&course, &team_set).delete(&team);
+            let Some(_) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
             session.show(json!({"deleted": team}), || format!("Deleted team {team}."))
         }
     }

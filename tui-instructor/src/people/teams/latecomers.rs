@@ -3,49 +3,40 @@
 
 use lectern_cli::coursework::submission as work;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session, output, pages};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Query as _, Result, Session, output};
 use lectern_text as text;
 
-use crate::grading::submissions;
+use super::Teams;
 
 /// Warns about members who joined a team after it had already submitted work. Call this after changing a team.
-pub async fn warn_after_team_change(course: &CourseArg, team_set: &str, team: &v1::Team, session: &Session) {
+pub async fn warn_after_team_change(teams: &Teams, team: &v1::Team, session: &Session) {
     if session.is_json() {
         return;
     }
     // Ignore read errors: the team has already been changed.
-    for warning in team_change_warnings(course, team_set, team, session).await.unwrap_or_default() {
+    for warning in team_change_warnings(teams, team, session).await.unwrap_or_default() {
         output::note(&warning);
     }
 }
 
-async fn team_change_warnings(
-    course: &CourseArg,
-    team_set: &str,
-    team: &v1::Team,
-    session: &Session,
-) -> Result<Vec<String>> {
-    let assignments = pages::all(session, |page_token| v1::ListAssignmentsRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+async fn team_change_warnings(teams: &Teams, team: &v1::Team, session: &Session) -> Result<Vec<String>> {
+    let Teams { course, team_set } = teams;
     let mut warnings = Vec::new();
-    for assignment in assignments {
+    for assignment in session.list(v1::ListAssignmentsRequest { course: course.clone(), ..Default::default() }).await? {
         let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
         let has_work = assignment.counts.is_some_and(|counts| counts.submitted > 0);
-        if has_work && (assignment.team_set == team_set || set_id == team_set) {
-            let assignment_ref = AssignmentRef { course: course.to_string(), assignment: assignment.slug.clone() };
-            warnings.extend(late_member_warning(
-                &assignment_ref,
-                team,
-                &submissions::command::summaries(&assignment_ref, false, session).await?,
-            ));
+        if has_work && (assignment.team_set == *team_set || set_id == team_set) {
+            let assignment = AssignmentRef::new(course, &assignment.slug);
+            warnings.extend(late_member_warning(&assignment, team, &submissions(&assignment, session).await?));
         }
     }
     Ok(warnings)
+}
+
+async fn submissions(assignment: &AssignmentRef, session: &Session) -> Result<Vec<v1::SubmissionSummary>> {
+    let AssignmentRef { course, assignment } = assignment.clone();
+    session.list(v1::ListSubmissionsRequest { course, assignment, ..Default::default() }).await
 }
 
 /// Warns about members who joined the user's team after the team submitted. Call this after grading the user's work.
@@ -62,21 +53,11 @@ pub async fn warn_after_grading(assignment: &AssignmentRef, user: &str, session:
 async fn grading_warning(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<Option<String>> {
     let Some(team_at_submission) = work::get(assignment, user, 0, session).await?.team else { return Ok(None) };
     let team_set = lectern_cli::coursework::assignment::get(assignment, session).await?.team_set;
-    let teams = pages::all(session, |page_token| v1::ListTeamsRequest {
-        course: assignment.course.clone(),
-        team_set: team_set.clone(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let teams = Teams::of(&assignment.course, &team_set).run(session).await?;
     let Some(current_team) = teams.into_iter().find(|team| team.team_id == team_at_submission.team_id) else {
         return Ok(None);
     };
-    Ok(late_member_warning(
-        assignment,
-        &current_team,
-        &submissions::command::summaries(assignment, false, session).await?,
-    ))
+    Ok(late_member_warning(assignment, &current_team, &submissions(assignment, session).await?))
 }
 
 /// Returns a warning about the members who have no grade and aren't part of the team's submission. The warning names

@@ -17,6 +17,7 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
+use crate::admin::links::tests::links;
 use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::assignments::builder::blueprint::Blueprint;
@@ -82,7 +83,20 @@ pub struct Fake {
 pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
 
 /// Each feature's tests answer that feature's operations.
-const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
+const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
+    shared_queries,
+    crate::admin::accounts::tests::answer,
+    crate::admin::audit::tests::answer,
+    crate::admin::codes::tests::answer,
+    crate::admin::links::tests::answer,
+    crate::admin::terms::tests::answer,
+    crate::courses::materials::tests::answer,
+    crate::home::tests::answer,
+    crate::people::join_codes::tests::answer,
+    crate::people::roster::tests::answer,
+    crate::people::student::tests::answer,
+    crate::people::teams::tests::answer,
+];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.change(|file: &crate::ui::private_files::SaveFile| file.path.clone());
@@ -93,6 +107,7 @@ fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &crate::assignments::assignment::Assignments| fake.if_busy(assignments));
     call.query(|_: &crate::grading::rubrics::Rubric| fake.if_busy(|| fake.rubric.rubric.clone()));
     call.query(|_: &crate::deadlines::extensions::Extensions| fake.if_busy(dates::overrides));
+    call.query(|query: &crate::app::places::Directory| daily::directory(&query.course, fake.students));
 }
 
 impl lectern_tui_kit::testkit::FakeServer<crate::app::Instructor> for Fake {
@@ -198,10 +213,6 @@ impl Fake {
                 Message::Waiting(Ok(found))
             }
             Read::Assignments(_) => Message::Assignments(Ok(if busy { assignments() } else { Vec::new() })),
-            Read::Agenda(course) => Message::Agenda(course.clone(), Ok(daily::agenda(course, busy))),
-            Read::Charts(hw) => Message::Charts(hw.clone(), Ok(Box::new(daily::charts(hw)))),
-            Read::Directory(course) => Message::Directory(course.clone(), Ok(daily::directory(course, self.students))),
-            Read::Student(..) => Message::Student(Ok(Box::new(daily::student(busy)))),
             Read::Assignment(_) => Message::Assignment(Ok(assignments().remove(0))),
             Read::Blueprint(hw) => Message::Blueprint(Ok(Box::new(self.blueprint(hw)))),
             Read::People(_) => Message::People(Ok(if busy { people(self.students) } else { Vec::new() })),
@@ -570,18 +581,6 @@ fn change_result(change: &Change) -> Made {
             classroom::change_result(other).unwrap_or_else(|| panic!("the fake server has no response for {other:?}"))
         }
     }
-}
-
-fn links() -> Vec<v1::AccountLink> {
-    let link = |account: &str, username: &str, state: v1::LinkState| v1::AccountLink {
-        person: Some(v1::PersonRef { user_id: format!("id-{account}"), username: account.into(), name: String::new() }),
-        provider: "ldap".into(),
-        subject: format!("uuid-{username}"),
-        username: username.into(),
-        state: state.into(),
-        by_admin: false,
-    };
-    vec![link("ada", "a.lovelace", v1::LinkState::Active), link("blaise", "otto", v1::LinkState::Blocked)]
 }
 
 fn shared_answer(effect: &shared::Effect, busy: bool) -> shared::Message {

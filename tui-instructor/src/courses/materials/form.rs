@@ -1,0 +1,117 @@
+//! The forms that add and edit materials and modules.
+
+use jiff::tz::TimeZone;
+use lectern_proto::v1;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::{Add, Update};
+use crate::app::Job;
+use crate::courses::course::form::check_slug;
+use crate::ui::fields::{changed, changed_date, check_number};
+use crate::ui::form::FormScreen;
+use crate::ui::import::one_path;
+
+fn module_field(modules: &[v1::Module]) -> Field {
+    let none = (String::new(), "none".to_owned());
+    let options = modules.iter().map(|module| (module.module_id.clone(), module.name.clone()));
+    Field::choice("module", "Module", std::iter::once(none).chain(options))
+}
+
+/// Builds the form for adding a material, with `preselected` as the initial choice of module.
+pub(super) fn add(
+    course: &str,
+    modules: &[v1::Module],
+    preselected: Option<&v1::Module>,
+    zone: TimeZone,
+) -> FormScreen {
+    let form = Form::new([
+        Field::paths("file", "File").required().hint("PDF, text, Markdown, or anything else"),
+        Field::text("title", "Title").hint("its first heading or its name, when left empty"),
+        Field::text("slug", "Short name").hint("made from the file's name, when left empty").check(check_slug),
+        module_field(modules).value(preselected.map_or("", |module| &module.module_id)),
+        Field::start_date("release", "Released"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new("Add a material", "the new material", form, move |form| {
+        let file = one_path(form, "file")?;
+        let request = v1::CreateMaterialRequest {
+            course: course.clone(),
+            slug: form.text("slug"),
+            title: form.text("title"),
+            module_id: form.choice("module").to_owned(),
+            upload_id: String::new(),
+            release_at_ms: form.date("release"),
+        };
+        Ok(Job::change(Add { file, request }, |material, cx| {
+            cx.toast(Tone::Good, format!("Added \"{}\".", text::clean(&material.title)));
+        }))
+    })
+    .zone(zone)
+    .file_fields(&["file"])
+    .note("Students see it immediately, or from its release date.")
+}
+
+pub(super) fn edit(course: &str, material: &v1::Material, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
+    let form = Form::new([
+        Field::text("title", "Title").required().value(&material.title),
+        module_field(modules).value(&material.module_id),
+        Field::start_date("release", "Released").date_value(material.release_at_ms, &zone),
+        Field::paths("file", "New file").hint("replaces the file; empty: it stays"),
+    ]);
+    let (course, before) = (course.to_owned(), material.clone());
+    FormScreen::new(format!("Material {}", material.slug), "this change", form, move |form| {
+        let request = v1::UpdateMaterialRequest {
+            course: course.clone(),
+            material: before.slug.clone(),
+            title: changed(form, "title", &before.title),
+            module_id: Some(form.choice("module").to_owned()).filter(|module| *module != before.module_id),
+            position: None,
+            release_at_ms: changed_date(form, "release", before.release_at_ms),
+            upload_id: None,
+            base_revision: None,
+        };
+        let file = if form.text("file").is_empty() { None } else { Some(one_path(form, "file")?) };
+        Ok(Job::save(Update { file, request }).saying(format!("{} saved.", before.slug)))
+    })
+    .zone(zone)
+    .file_fields(&["file"])
+}
+
+pub(super) fn module(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
+    let name = module.map(|module| module.name.clone()).unwrap_or_default();
+    let position = module.map(|module| module.position.to_string()).unwrap_or_default();
+    let release = module.and_then(|module| module.release_at_ms);
+    let mut fields = vec![
+        Field::text("name", "Name").required().value(&name),
+        Field::start_date("release", "Released").date_value(release, &zone),
+    ];
+    if module.is_some() {
+        fields.push(Field::text("position", "Position").value(&position).hint("from 1").check(check_number));
+    }
+    let (course, before) = (course.to_owned(), module.cloned());
+    let title = if module.is_some() { format!("Module {name}") } else { "New module".into() };
+    FormScreen::new(title, "this module", Form::new(fields), move |form| {
+        let job = match &before {
+            None => {
+                let (name, release_at_ms) = (form.text("name"), form.date("release"));
+                Job::save(v1::CreateModuleRequest { course: course.clone(), name, release_at_ms })
+            }
+            Some(before) => Job::save(v1::UpdateModuleRequest {
+                course: course.clone(),
+                module_id: before.module_id.clone(),
+                name: changed(form, "name", &before.name),
+                position: form
+                    .text("position")
+                    .parse::<u32>()
+                    .ok()
+                    .filter(|new_position| *new_position != before.position),
+                release_at_ms: changed_date(form, "release", before.release_at_ms),
+                base_revision: None,
+            }),
+        };
+        Ok(job.saying("Module saved."))
+    })
+    .zone(zone)
+}

@@ -1,0 +1,99 @@
+//! The data of the home screen.
+//!
+//! Before a deadline, submissions arrive many times a second. These queries therefore name no events about work: the
+//! screen reloads them together, at most once in a cooldown.
+
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Query, Result, Session};
+
+use crate::assignments::assignment::Assignments;
+
+/// The signed-in user.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Me;
+
+impl Query for Me {
+    type Output = v1::WhoAmIResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Account];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.call(v1::WhoAmIRequest {}).await
+    }
+}
+
+/// The user's courses, and the counts of their pending work.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Home;
+
+impl Query for Home {
+    type Output = v1::GetHomeResponse;
+    const EVENTS: &[EventKind] =
+        &[EventKind::Announcement, EventKind::Course, EventKind::Enrollment, EventKind::ReadState, EventKind::Thread];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        lectern_cli::courses::home::get(session).await
+    }
+}
+
+/// A course's assignments and pending requests.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Agenda {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Agenda {
+    type Output = CourseAgenda;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let assignments = Assignments { course: self.course.clone() }.run(session).await?;
+        let pending =
+            v1::ListTimeRequestsRequest { course: self.course.clone(), pending_only: true, ..Default::default() };
+        // Older servers have no such requests.
+        let pending = session.list(pending).await.unwrap_or_default();
+        Ok(CourseAgenda { assignments, time_requests: u32::try_from(pending.len()).unwrap_or(u32::MAX) })
+    }
+}
+
+/// The result of [`Agenda`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct CourseAgenda {
+    /// The assignments, in the order of their due dates.
+    pub assignments: Vec<v1::Assignment>,
+    /// The number of undecided requests for an extension.
+    pub time_requests: u32,
+}
+
+/// The data of an assignment's charts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Charts {
+    /// The assignment.
+    pub hw: AssignmentRef,
+}
+
+impl Query for Charts {
+    type Output = ChartData;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        let request = v1::GetStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
+        let statistics = session.call(request).await?;
+        let activity = match session.call(v1::GetActivityRequest { course, assignment }).await {
+            Err(error) if error.is_unknown_call() || error.is_permanent_refusal() => None,
+            result => Some(result?),
+        };
+        Ok(ChartData { statistics, activity })
+    }
+}
+
+/// The result of [`Charts`].
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ChartData {
+    /// The distribution of scores.
+    pub statistics: v1::GetStatisticsResponse,
+    /// The submission times and failed tests. `None` if the server is older than version 0.3.
+    pub activity: Option<v1::GetActivityResponse>,
+}

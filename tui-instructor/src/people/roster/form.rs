@@ -1,0 +1,157 @@
+//! The forms that enrol and import people, change an enrolment and create one-time codes.
+
+use lectern_proto::v1;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::import::PreviewImport;
+use super::registrar::RosterImportOptions;
+use super::{state_label, update};
+use crate::admin::codes;
+use crate::app::Job;
+use crate::rule_change::Reviewed;
+use crate::ui::fields::{Choice, choice, chosen, reason, split_commas};
+use crate::ui::form::FormScreen;
+use crate::ui::import::{PREVIEW_NOTE, one_path, preview};
+use crate::ui::labels;
+
+const ROLES: [Choice<v1::EnrollmentType>; 3] = [
+    ("student", "student", v1::EnrollmentType::Student),
+    ("ta", "teaching assistant", v1::EnrollmentType::Ta),
+    ("instructor", "instructor", v1::EnrollmentType::Instructor),
+];
+
+const STATES: [Choice<v1::EnrollmentState>; 4] = [
+    ("active", "enrolled", v1::EnrollmentState::Active),
+    ("completed", "completed: can only read", v1::EnrollmentState::Completed),
+    ("inactive", "inactive: has no access", v1::EnrollmentState::Inactive),
+    ("deleted", "removed; the work is kept", v1::EnrollmentState::Deleted),
+];
+
+/// Builds the form that asks who should get one-time codes. The default choice doesn't replace codes that are still
+/// valid.
+pub(super) fn codes(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
+    let person = selected.filter(|it| !it.activated).and_then(|it| it.person.as_ref());
+    let options = [
+        Some(("missing", "everyone without a working code".to_owned())),
+        person.map(|_| ("selected", format!("only {}", labels::name(person)))),
+        Some(("all", "everyone who never signed in".to_owned())),
+    ];
+    let form = Form::new([Field::choice("whom", "For", options.into_iter().flatten())]);
+    let username = labels::username(person);
+    let course = course.to_owned();
+    FormScreen::new(format!("One-time codes for {course}"), "this", form, move |form| {
+        let recipients = form.choice("whom");
+        let users = if recipients == "selected" { vec![username.clone()] } else { Vec::new() };
+        Ok(codes::screen::issue(codes::for_course(&course, users, recipients == "all")))
+    })
+    .note("A new code replaces the earlier one.")
+}
+
+pub(super) fn add(course: &str) -> FormScreen {
+    let form = Form::new([
+        Field::text("user", "Username")
+            .required()
+            .hint("an existing account; press i in the list to import new people"),
+        choice("role", "Role", &ROLES, v1::EnrollmentType::Student),
+        Field::text("section", "Section").hint("empty: the default section"),
+        section_limit_field(""),
+        Field::toggle("invite", "Invite").hint("they are enrolled once they accept"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new("Add a person", "this", form, move |form| {
+        let request = v1::EnrollRequest {
+            course: course.clone(),
+            user: form.text("user"),
+            r#type: chosen(form, "role", &ROLES).into(),
+            section: form.text("section"),
+            more_sections: Vec::new(),
+            only_sections: Some(section_limit(form)).filter(|limit| !limit.sections.is_empty()),
+            invite: form.toggle("invite"),
+        };
+        Ok(Job::change(request, |enrolled, cx| {
+            let enrollment = enrolled.enrollment.unwrap_or_default();
+            let name = labels::name(enrollment.person.as_ref());
+            let verb = if enrollment.state() == v1::EnrollmentState::Invited { "is invited" } else { "is enrolled" };
+            cx.toast(Tone::Good, format!("{name} {verb} as {}.", labels::role(enrollment.r#type())));
+        }))
+    })
+}
+
+/// Builds the field for the sections that a teaching assistant is limited to.
+fn section_limit_field(value: &str) -> Field {
+    Field::list("only", "Limit to sections").value(value).hint("for a TA, separated by commas; empty: all students")
+}
+
+fn section_limit(form: &Form) -> v1::SectionLimit {
+    v1::SectionLimit { sections: split_commas(&form.text("only")) }
+}
+
+pub(super) fn edit(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
+    let form = Form::new([
+        choice("role", "Role", &ROLES, enrollment.r#type()),
+        choice("state", "State", &STATES, enrollment.state()),
+        Field::text("section", "Section").value(&enrollment.section),
+        section_limit_field(&enrollment.only_sections.join(", ")),
+        reason().required(),
+    ]);
+    // The form has no "invited" option, so send a state only if the user changes the initial choice.
+    let initial_state = chosen(&form, "state", &STATES);
+    let (course, before) = (course.to_owned(), enrollment.clone());
+    let name = labels::name(enrollment.person.as_ref());
+    FormScreen::new(format!("Role of {name} in {course}"), "this change", form, move |form| {
+        let kind = chosen(form, "role", &ROLES);
+        let section = Some(form.text("section")).filter(|section| !section.is_empty() && *section != before.section);
+        // Changing the main section keeps the person in their other sections.
+        let mut more_sections = if section.is_some() { before.more_sections.clone() } else { Vec::new() };
+        more_sections.retain(|other| Some(other) != section.as_ref());
+        let request = v1::UpdateEnrollmentRequest {
+            r#type: (kind != before.r#type()).then(|| kind.into()),
+            state: Some(chosen(form, "state", &STATES)).filter(|now| *now != initial_state).map(Into::into),
+            section,
+            more_sections,
+            only_sections: Some(section_limit(form)).filter(|limit| limit.sections != before.only_sections),
+            ..update(&course, &labels::username(before.person.as_ref()), form.text("reason"))
+        };
+        Ok(Job::change(Reviewed(request), |updated, cx| {
+            let enrollment = updated.enrollment.unwrap_or_default();
+            let name = labels::name(enrollment.person.as_ref());
+            cx.toast(
+                Tone::Good,
+                format!("{name}: {}, {}.", labels::role(enrollment.r#type()), state_label(&enrollment)),
+            );
+        }))
+    })
+    .note("The change applies immediately.")
+}
+
+/// Builds the form for importing a roster. If `course` is empty, the import covers every course named in the files.
+pub fn import(course: &str) -> FormScreen {
+    let mut fields = vec![
+        Field::paths("enrollments", "Enrolments")
+            .required()
+            .hint("Canvas's enrollments.csv, a zip of its SIS files, or a class list"),
+        Field::paths("users", "Accounts").hint("CSV of new people: user_id, login_id, full_name, email"),
+    ];
+    if course.is_empty() {
+        fields.push(Field::text("term", "Term").hint("the term of the courses that the files name by code"));
+    }
+    fields.push(Field::toggle("remove", "Remove missing").hint("removes students who are not in the files"));
+    let title = format!("Import people into {}", if course.is_empty() { "many courses" } else { course });
+    let course = course.to_owned();
+    FormScreen::new(title, "this", Form::new(fields), move |form| {
+        let term = if course.is_empty() { form.text("term") } else { String::new() };
+        let enrollments = one_path(form, "enrollments")?;
+        let users = if form.text("users").is_empty() { None } else { Some(one_path(form, "users")?) };
+        Ok(preview(PreviewImport(RosterImportOptions {
+            course: course.clone(),
+            term,
+            enrollments,
+            extra_files: users.into_iter().collect(),
+            all_or_nothing: false,
+            remove_missing: form.toggle("remove"),
+        })))
+    })
+    .file_fields(&["enrollments", "users"])
+    .note(PREVIEW_NOTE)
+}

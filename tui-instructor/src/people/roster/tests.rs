@@ -1,0 +1,109 @@
+use lectern_proto::v1;
+use lectern_tui_kit::operation::Operation;
+use lectern_tui_kit::testkit::Harness;
+
+use super::Roster;
+use super::import::{ImportRosters, PreviewImport};
+use crate::rule_change::Reviewed;
+use crate::tests::fake::data::people;
+use crate::tests::fake::{Call, Fake, NOW, person};
+use crate::tests::{keys, signed_in, start_and_press};
+use crate::ui::import::{Preview, PreviewScreen};
+
+pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
+    call.change(|_: &v1::EnrollRequest| v1::EnrollResponse { enrollment: people(1).pop() });
+    call.change(|_: &Reviewed<v1::UpdateEnrollmentRequest>| v1::UpdateEnrollmentResponse {
+        enrollment: people(1).pop(),
+    });
+    call.query(|_: &PreviewImport| preview());
+    call.change(|_: &ImportRosters| v1::ImportRosterResponse {
+        invited: 1,
+        enrolled: 1,
+        unchanged: 1,
+        rows: Vec::new(),
+    });
+}
+
+fn preview() -> Preview<ImportRosters> {
+    let row = |line: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
+        line,
+        action: action.into(),
+        subject: person(usize::try_from(line).unwrap_or(0)).username,
+        message: message.into(),
+    };
+    let change = ImportRosters(vec![v1::ImportRosterRequest {
+        course: "cs101".into(),
+        enrollments_csv: b"course_id,user_id,role,section_id,status\n".to_vec(),
+        ..Default::default()
+    }]);
+    Preview {
+        change,
+        rows: vec![
+            row(2, v1::ImportAction::Create, "will be invited and enrolled as student"),
+            row(3, v1::ImportAction::Unchanged, "takes part already"),
+        ],
+        counts: vec![(1, "invited"), (1, "enrolled"), (1, "unchanged")],
+    }
+}
+
+#[test]
+fn imported_roster_matches_its_preview() {
+    let (mut program, mut fake) = start_and_press("enter 2 i");
+    program.type_text("enrollments.csv");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("1 invited, 1 enrolled, 1 unchanged");
+    assert!(!program.operations().iter().any(Operation::is_change));
+    keys(&mut program, &mut fake, "ctrl-s");
+    let request = program.last::<ImportRosters>().0.remove(0);
+    assert!(!request.preview && request.enrollments_csv.starts_with(b"course_id"));
+    program.assert_shows("Done: 1 invited, 1 enrolled, 1 unchanged.");
+}
+
+#[test]
+fn import_from_course_list_is_not_limited_to_one_course() {
+    let (mut program, _) = start_and_press("L i");
+    program.type_text("enrollments.csv");
+    program.keys("tab tab");
+    program.type_text("Autumn 2026");
+    program.keys("ctrl-s");
+    let PreviewImport(options) = program.last();
+    assert_eq!((&*options.course, &*options.term), ("", "Autumn 2026"));
+}
+
+#[test]
+fn role_change_requires_reason() {
+    let (mut program, mut fake) = start_and_press("enter 2 j e right ctrl-s");
+    program.assert_shows("This is required.");
+    program.type_text("helps with grading");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Reviewed(request) = program.last::<Reviewed<v1::UpdateEnrollmentRequest>>();
+    assert_eq!(request.r#type, Some(v1::EnrollmentType::Ta.into()));
+    assert_eq!((request.state, request.reason.as_str()), (None, "helps with grading"));
+}
+
+#[test]
+fn refused_row_shows_its_whole_reason() {
+    let message = format!("{}; then import the file again", "no account has this address ".repeat(3));
+    let row = v1::ImportRow { action: v1::ImportAction::Refused.into(), message, ..Default::default() };
+    let preview = Preview { rows: vec![row], counts: Vec::new(), change: ImportRosters(Vec::new()) };
+    Harness::new(signed_in(), PreviewScreen::new(preview), NOW).assert_shows("import the file again");
+}
+
+#[test]
+fn roster_can_be_filtered_by_section() {
+    let (mut program, _) = start_and_press("enter 2");
+    program.assert_shows("Lovelace");
+    program.keys("v");
+    let mut members = people(20);
+    for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
+        member.section = "Section B".into();
+    }
+    program.answer_query::<Roster>(Ok(members));
+    program.assert_shows("only Section A");
+    program.assert_hides("Lovelace");
+    program.keys("v");
+    program.assert_shows("only Section B");
+    program.assert_shows("Lovelace");
+    program.keys("v");
+    program.assert_hides("only Section");
+}
