@@ -2,19 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::v1::SubmissionType;
+use lectern_proto::v1::{AssignmentGroup, AssignmentSettings, SubmissionType};
 
 use super::moves::Total;
 use super::{Check, Event, Judge};
 use crate::book::Cell;
 use crate::class::{INSTRUCTOR, LIMITED_TA, Name, TA, TEAM_SET};
 use crate::client;
+use crate::draw::syllabus::GROUPS;
 use crate::pages::Page;
 use crate::term::Term;
 
 pub(super) const CHECKS: &[Check] = &[
     Check::always(5, "something unrelated changes no grade", unrelated),
     Check::always(8, "publishing ungraded work changes no sum", publishing),
+    Check::always(3, "a draft beside a lone assignment empties no column", draft),
+    Check::always(2, "a lone assignment's group means that assignment", lone_groups),
     Check::always(1, "no page closes", pages),
     Check::always(10, "new teams share no earlier grade", new_teams),
 ];
@@ -122,10 +125,72 @@ fn publishing(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     ) {
         return None;
     }
+    let is_ambiguous = |lone: &Term, several: &Term| {
+        let [lone, several] =
+            [lone, several].map(|term| read!(term, INSTRUCTOR, get_grading_policy {}).unwrap_or_default());
+        lone.meanings.iter().any(|it| it.contains("is combined with every assignment"))
+            && several.rule_warnings.iter().any(|it| it.contains("has no partner"))
+    };
+    if judge.except(
+        is_lost && (is_ambiguous(term, &toggled) || is_ambiguous(&toggled, term)),
+        "a formula that takes a group for one assignment reports a problem once a second one is published",
+    ) {
+        return None;
+    }
     judge.equal(&format!("{kind}{}", if is_lost { ", no value" } else { "" }), (assignment, user), &old, &new);
     let has_problem = |term: &Term| term.total(user).is_some_and(|it: Total| it.has_problem);
     let is_broken = toggled.settings(assignment)?.published && has_problem(&toggled) && !has_problem(term);
     judge.expect(!is_broken, "no longer calculated", (assignment, user));
+    Some(())
+}
+
+/// Returns the slugs of the groups that have one assignment, which the whole class has, and of those assignments.
+fn lone_assignments(term: &Term) -> Vec<(String, String)> {
+    let all = read!(term, INSTRUCTOR, list_assignments {}).unwrap_or_default().assignments;
+    let lone = |group: AssignmentGroup| {
+        let is_member = |it: &AssignmentSettings| it.group == group.group_id || it.group == group.slug;
+        let mut members = all.iter().filter(|it| it.settings.as_ref().is_some_and(is_member));
+        let (Some(only), None) = (members.next(), members.next()) else { return None };
+        let settings = only.settings.as_ref()?;
+        (settings.published && settings.sections.is_empty()).then(|| (group.slug.clone(), only.slug.clone()))
+    };
+    term.groups().into_iter().filter(|it| GROUPS.contains(&&*it.slug)).filter_map(lone).collect()
+}
+
+fn column_values(term: &Term, user: Name) -> Option<Vec<Option<i64>>> {
+    Some(term.row(user)?.calculated.into_iter().map(|it| it.value).collect())
+}
+
+fn draft(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let user = event.student(judge)?;
+    let old = column_values(term, user).filter(|it| !it.is_empty())?;
+    for (group, _) in lone_assignments(term) {
+        let submission_types = [SubmissionType::OnPaper as i32];
+        let settings = message!(AssignmentSettings { title: "New", submission_types, group: group.clone() });
+        let new = column_values(&term.with(command!(CreateAssignment { slug: "spare", settings }))?, user)?;
+        let holds = old.iter().zip(&new).all(|(old, new)| old.is_none() || new.is_some());
+        judge.expect(holds, "no value", (group, user, &old, &new));
+    }
+    Some(())
+}
+
+/// Adds up lone assignments, once by their own names and once by those of their groups.
+fn lone_groups(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let term = &event.after;
+    let user = event.student(judge)?;
+    let lone = lone_assignments(term);
+    // A group with a warning may keep places for deleted assignments.
+    (lone.len() > 1 && term.gradebook().rule_warnings.is_empty()).then_some(())?;
+    let sum = |names: Vec<String>| {
+        let mut policy = term.policy();
+        let formula = [names.join(" + "), names.join(" + ")].join(" + ");
+        policy.columns.push(message!(CalculatedColumn { name: "twice", formula }));
+        column_values(&term.with(command!(UpdateGradingPolicy { policy }))?, user)?.pop()?
+    };
+    let by_assignments = sum(lone.iter().map(|(_, assignment)| format!("assignment.{assignment}")).collect())?;
+    let by_groups = sum(lone.iter().map(|(group, _)| group.clone()).collect());
+    judge.equal("sum", (user, &lone), &Some(by_assignments), &by_groups);
     Some(())
 }
 

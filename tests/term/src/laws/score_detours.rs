@@ -3,7 +3,9 @@
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{self, CheckScores, change_grades_request::What, grade_rule::How};
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::grade_rule::How;
+use lectern_proto::v1::{self, CheckScores};
 
 use super::{Check, Event, Judge, Law};
 use crate::book::{Cell, Origin};
@@ -17,6 +19,7 @@ pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::Bounds, Check::effect(100, "an attempt that is no better spends no units", equal_attempt)),
     (Law::Bounds, Check::always(5, "bonus work that nobody does earns nothing", missing_bonus)),
     (Law::EqualRoutes, Check::effect(100, "excused work holds no units", excused_extension)),
+    (Law::EqualRoutes, Check::effect(100, "deleted work holds no units", deleted_extension)),
 ];
 
 /// Returns what a student has left of each allowance.
@@ -108,5 +111,15 @@ fn excused_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     };
     (!event.after.is_team_work(assignment)).then_some(())?;
     judge.equal("balance", cell, &left(&event.before)?, &left(&event.after)?);
+    Some(())
+}
+
+/// After an assignment is deleted, it makes no difference whether the student had paid for an extension.
+fn deleted_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    matches!(event.step.body, Body::RequestTime(_)).then_some(())?;
+    let assignment = event.step.assignment()?;
+    let [unpaid, paid] = [&event.before, &event.after].map(|term| term.with(command!(DeleteAssignment { assignment })));
+    let user = event.step.who;
+    judge.equal("balance", (assignment, user), &units_left(&unpaid?, user)?, &units_left(&paid?, user)?);
     Some(())
 }

@@ -1,7 +1,8 @@
 //! Checks of teams that change, split or reunite. Each belongs to one of the laws.
 
 use lectern_lms::Table;
-use lectern_proto::internal::v1::{OutageRecord, OverrideRecord, SubmissionRecord, TeamRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{OutageRecord, OverrideRecord, SubmissionRecord, TeamRecord};
 use lectern_proto::v1::{self, SubmissionType};
 
 use super::{Check, Event, Judge, Law};
@@ -13,6 +14,7 @@ use crate::term::Term;
 pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::Absence, Check::effect(100, "a change of teams leaves earlier work alone", changing_teams)),
     (Law::Absence, Check::always(4, "a student with an extension changes teams", moving_with_extension)),
+    (Law::Absence, Check::always(4, "visiting a team gives no extension", visiting)),
     (Law::Consent, Check::effect(100, "a new teammate replaces no finished work", submitting)),
     (Law::EqualRoutes, Check::effect(100, "the staff choose an attempt for all its authors", choosing)),
     (Law::EqualRoutes, Check::effect(100, "equal shared scores stay equal under a rubric", marking)),
@@ -78,10 +80,50 @@ fn keeps_earlier_work(judge: &mut Judge<'_>, kind: &str, before: &Term, after: &
                 && let Some((old_ms, new_ms)) = due_ms(before, cell).zip(due_ms(after, cell))
                 && old_ms > after.now_ms
             {
-                judge.expect(new_ms > after.now_ms - HOUR_MS, &format!("{kind}, overdue"), (cell, old_ms, new_ms));
+                let holds = new_ms > after.now_ms - HOUR_MS
+                    || judge.except(
+                        may_have_joined_late(before, cell),
+                        "a student who was overdue when they got a partner has the partner's extension only in that team",
+                    );
+                judge.expect(holds, &format!("{kind}, overdue"), (cell, old_ms, new_ms));
             }
         }
     }
+}
+
+/// Returns true if a student's team was last joined after a due date of the class, a section or the student.
+fn may_have_joined_late(term: &Term, cell: Cell) -> bool {
+    let user_id = &term.ids.users[cell.user];
+    let teams = term.records::<TeamRecord>(Table::Teams, &[]).into_iter();
+    let joins = teams.filter(|it| it.member_user_ids.contains(user_id)).flat_map(|it| it.joins);
+    let Some(joined_ms) = joins.map(|it| it.at_ms).max() else { return false };
+    let id = &term.book().assignments[cell.assignment].assignment_id;
+    let extensions = term.records::<OverrideRecord>(Table::Overrides, &[id]).into_iter();
+    extensions
+        .filter(|it| it.user_id.is_empty() || it.user_id == *user_id)
+        .filter_map(|it| it.settings?.due?.at_ms)
+        .chain(term.settings(cell.assignment).and_then(|it| it.due_at_ms))
+        .any(|due_ms| due_ms < joined_ms)
+}
+
+/// An overdue student is moved into a team that has an extension, and out again.
+fn visiting(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
+    let assignment = judge.dice.name(event.after.assignments(|it| it.published && !it.team_set.is_empty()))?;
+    let host = event.student(judge)?;
+    let extended = event
+        .after
+        .with(command!(PostponeDates { assignments: [assignment.to_owned()], user: host, seconds: 14 * 86_400_u32 }))?
+        .later(4 * DAY_MS);
+    let cell = Cell { assignment, user: stranger(&extended, judge, host)? };
+    (due_ms(&extended, cell)? < extended.now_ms - HOUR_MS).then_some(())?;
+    let visited = extended.with(join(&extended, cell.user, host)?)?.with(command!(SetTeam {
+        team_set: TEAM_SET,
+        team: "alone",
+        members: [cell.user.to_owned()]
+    }))?;
+    let own = |term: &Term| client::extension(term, assignment, cell.user, "").and_then(|it| it.settings);
+    judge.equal("extension", cell, &own(&extended), &own(&visited));
+    Some(())
 }
 
 fn moving_with_extension(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
