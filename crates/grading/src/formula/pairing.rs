@@ -124,7 +124,8 @@ impl Program {
     }
 
     /// A group with one assignment, such as the final exam, is normally combined with every item of the other lists. It
-    /// is paired only if the assignment looks like the first of a series, such as the only retake so far.
+    /// is paired only if the assignment looks like the first of a series, such as the only retake so far. A draft beside
+    /// it counts as a sign of that only if the draft has a partner.
     fn is_paired_by_name(&self, op: ItemOp, shape: &Shape, shapes: &[&Shape]) -> bool {
         let (&[Some(only)], true) = (&*shape.items, shape.is_group) else { return shape.is_group };
         let assignment = &self.catalog.assignments[only];
@@ -134,21 +135,22 @@ impl Program {
         }
         let is_repeated = |at: usize| self.catalog.bindings.repeated_ids.contains(&self.catalog.assignments[at].id);
         let series = &self.catalog.groups[assignment.group].all;
-        let has_siblings = series.len() > 1;
         shapes.iter().any(|other| match (&*other.items, other.is_group) {
             (&[Some(single)], true) => {
-                let is_elsewhere = self.has_partner(only, other) || self.has_partner(single, shape);
+                let is_elsewhere = self.has_partner_in(only, self.catalog.assignments[single].group)
+                    || self.has_partner_in(single, assignment.group);
                 is_elsewhere && !self.are_partners(only, single) && !is_repeated(only) && !is_repeated(single)
             }
             ([_], _) => false,
-            (_, true) => {
-                assignment.is_numbered() || ((has_siblings || self.has_partner(only, other)) && !is_repeated(only))
+            (items, true) => {
+                let is_series = items.contains(&Some(only)) || series.iter().any(|it| self.has_partner(*it, other));
+                assignment.is_numbered() || (is_series && !is_repeated(only))
             }
             (weights, false) => {
                 op == ItemOp::Binary(Operator::Multiply)
                     && other.ranks == 0
                     && weights.iter().all(Option::is_none)
-                    && (assignment.is_numbered() || has_siblings)
+                    && (assignment.is_numbered() || series.len() > 1)
             }
         })
     }
@@ -160,8 +162,14 @@ impl Program {
 
     /// Returns true if an assignment has a partner, published or not, in one of the groups that `shape` comes from.
     fn has_partner(&self, assignment: usize, shape: &Shape) -> bool {
-        let mut members = shape.groups.iter().flat_map(|group| &self.catalog.groups[*group].all);
-        members.any(|member| self.are_partners(assignment, *member))
+        shape.groups.iter().any(|group| self.has_partner_in(assignment, *group))
+    }
+
+    fn has_partner_in(&self, assignment: usize, group: usize) -> bool {
+        self.catalog.groups[group]
+            .all
+            .iter()
+            .any(|&member| member != assignment && self.are_partners(assignment, member))
     }
 
     fn are_partners(&self, first: usize, second: usize) -> bool {

@@ -205,6 +205,31 @@ fn assignments_in_two_groups_are_paired_by_name() {
     assert_eq!(best(topics.group("redo", 0, 10, "exam-trees-redo=9")), "3 9");
 }
 
+/// Some of these names pair with each other by accident, which must not matter.
+#[test]
+fn lone_assignments_need_no_partners() {
+    let lone = [("a1", "the-a1=1"), ("a2", "a2=2"), ("mid", "the-mid=3"), ("exam", "the-exam=4"), ("lab", "lab1=5")];
+    let course = lone.iter().fold(Course::default(), |course, (slug, scores)| course.group(slug, 0, 10, scores));
+    for indexes in (0..125).map(|number| [number % 5, number / 5 % 5, number / 25]) {
+        let formula = indexes.map(|index: usize| lone[index].0).join(" + ");
+        assert_eq!(course.eval(&formula), (indexes.iter().sum::<usize>() + 3).to_string(), "{formula}");
+    }
+}
+
+#[test]
+fn exam_replaces_small_items_and_is_a_hurdle() {
+    let course = Course::default()
+        .group("a1", 0, 5, "the-a1=2")
+        .group("a2", 0, 25, "the-a2=20")
+        .group("ce", 0, 10, "the-ce=10")
+        .group("lt", 0, 20, "8 -")
+        .group("mid", 0, 20, "the-mid=18")
+        .group("exam", 0, 100, "the-exam=70")
+        .column("mark", "sum(max([a1, ce/2, lt/4, mid/4], exam/20)) + a2 + exam/2")
+        .table(&["pass: mark >= 50 and exam >= 40", "fail"]);
+    assert_eq!((&*course.eval("mark"), &*course.total().final_level), ("75", "pass"));
+}
+
 #[test]
 fn excused_work_is_omitted_from_lists() {
     let course =

@@ -237,6 +237,24 @@ fn weights_keep_their_places() {
 }
 
 #[test]
+fn draft_beside_a_lone_assignment_changes_no_formula() {
+    let mut class = Class::new();
+    class.create_group("essays", 0);
+    class.create_group("closing", 0);
+    for slug in ["loops", "lists"] {
+        add(&mut class, "essays", slug, true);
+        class.give_points(slug, "ada", 4);
+    }
+    class.set_policy(policy(&[("score", "mean(max(essays, closing))")], &[])).unwrap();
+    add(&mut class, "closing", "oral", true);
+    class.give_points("oral", "ada", 9);
+    add(&mut class, "closing", "makeup2", false);
+    assert_eq!(total(&class).r#final, Some(900));
+    class.edit_work("ines", "makeup2", |it| it.published = true).unwrap();
+    assert!(total(&class).problem.contains("oral has no partner"));
+}
+
+#[test]
 fn new_work_rebinds_neither_names_nor_pairs() {
     let mut class = Class::new();
     class.create_group("hw", 0);
