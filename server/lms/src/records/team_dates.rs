@@ -84,20 +84,48 @@ pub(crate) fn without_finished(
     if member_ids.len() < 2 || !levels::has_score_causes(store)? {
         return Ok(member_ids);
     }
-    let joined_at_ms = |user_id: &str| -> StoreResult<Option<i64>> {
-        let joins = team_for_assignment(store, &assignment.assignment_id, user_id)?.unwrap_or_default().joins;
-        Ok(joins.iter().find(|join| join.user_id == user_id).map(|join| join.at_ms))
-    };
     let mut kept = Vec::new();
     for user_id in member_ids {
         let dates = own_dates(store, course, assignment, &user_id)?;
-        let together_ms = joined_at_ms(&user_id)?.max(joined_at_ms(sender_id)?);
+        let together_ms = teammates_since_ms(store, assignment, &user_id, sender_id)?;
         let is_finished = user_id != sender_id
             && together_ms.is_some_and(|together_ms| dates.is_late(together_ms.min(at_ms)))
             && team::has_work_without(store, &assignment.assignment_id, &user_id, sender_id)?;
         kept.extend((!is_finished).then_some(user_id));
     }
     Ok(kept)
+}
+
+/// Returns when two members of a team became teammates, or `None` if both joined below feature level 11.
+fn teammates_since_ms(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    other_id: &str,
+) -> StoreResult<Option<i64>> {
+    let joined_at_ms = |user_id: &str| -> StoreResult<Option<i64>> {
+        let joins = team_for_assignment(store, &assignment.assignment_id, user_id)?.unwrap_or_default().joins;
+        Ok(joins.iter().find(|join| join.user_id == user_id).map(|join| join.at_ms))
+    };
+    Ok(joined_at_ms(user_id)?.max(joined_at_ms(other_id)?))
+}
+
+/// Merges a student's extension with the extensions of the members who became their teammates by their own due date.
+/// The student may have relied on these, but was already overdue when the others came.
+pub(crate) fn relied_on(
+    store: &dyn Store,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> StoreResult<OverrideSettings> {
+    let dates = own_dates(store, course, assignment, user_id)?;
+    let mut in_time = Vec::new();
+    for other in member_ids(store, &assignment.assignment_id, user_id)? {
+        if !teammates_since_ms(store, assignment, user_id, &other)?.is_some_and(|since_ms| dates.is_late(since_ms)) {
+            in_time.push(other);
+        }
+    }
+    merge_members(store, assignment, user_id, extension::of_student(store, assignment, user_id)?, in_time)
 }
 
 /// Merges a student's extension with their team members' extensions, taking the most generous dates and the most extra
@@ -108,9 +136,19 @@ pub(crate) fn most_generous(
     user_id: &str,
     own: OverrideSettings,
 ) -> StoreResult<OverrideSettings> {
+    merge_members(store, assignment, user_id, own, member_ids(store, &assignment.assignment_id, user_id)?)
+}
+
+fn merge_members(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    own: OverrideSettings,
+    member_ids: impl IntoIterator<Item = String>,
+) -> StoreResult<OverrideSettings> {
     let mut merged = own;
     let settings = assignment.settings.clone().unwrap_or_default();
-    for other in member_ids(store, &assignment.assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
+    for other in member_ids.into_iter().filter(|other| other != user_id) {
         let theirs = extension::of_student(store, assignment, &other)?;
         merged = OverrideSettings {
             // An unset opening date counts as the earliest, and an unset due or closing date as the latest.

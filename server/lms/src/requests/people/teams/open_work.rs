@@ -1,7 +1,7 @@
 //! Keeps a change of teams from making open work overdue.
 //!
 //! A member's extension covers the whole team. If the team changes while it runs, those who relied on it get the same
-//! dates as an extension of their own.
+//! dates as an extension of their own. A student who was already overdue when that member became a teammate doesn't.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use lectern_proto::v1::OverrideSettings;
 use crate::access::actor::CourseAccess;
 use crate::access::context::Tx;
 use crate::access::enrollment;
-use crate::records::{assignment, dates, extension, submission, team_dates};
+use crate::records::{assignment, dates, submission, team_dates};
 use crate::requests::deadlines::extensions;
 use crate::store::phrases::because;
 use crate::store::refusal::{Result, refuse};
@@ -69,7 +69,7 @@ impl OpenWork {
     }
 }
 
-/// Returns the extension in effect for a student, if the work is not due yet.
+/// Returns the extension that a student has relied on, if the work is not due yet.
 ///
 /// Returns `None` if the student submitted under other dates. They finished before they had this extension, and keeping
 /// it would forgive that work's lateness.
@@ -80,7 +80,7 @@ fn open_dates(
     user_id: &str,
     now_ms: i64,
 ) -> StoreResult<Option<OverrideSettings>> {
-    let settings = extension::in_effect(store, assignment, user_id)?;
+    let settings = team_dates::relied_on(store, course, assignment, user_id)?;
     let dates = dates::with_override(store, course, assignment, &settings)?;
     if dates.is_late(now_ms) || enrollment::find(store, &course.course_id, user_id)?.is_none() {
         return Ok(None);

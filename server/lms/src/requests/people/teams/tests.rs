@@ -353,6 +353,19 @@ fn finished_student_keeps_no_extension() {
 }
 
 #[test]
+fn overdue_visitor_keeps_no_extension() {
+    let mut class = class();
+    let class_due = due_at_ms(&class, "carl");
+    class.world.now_ms += 3 * HOUR_MS;
+    extend(&mut class, "ada");
+    let extended = due_at_ms(&class, "ada");
+    set_team(&mut class, "tom", "Alpha", &["ada", "bob", "carl"]).unwrap();
+    assert_eq!(due_at_ms(&class, "carl"), extended);
+    set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap();
+    assert_eq!(["bob", "carl"].map(|who| due_at_ms(&class, who)), [extended, class_due]);
+}
+
+#[test]
 fn students_cannot_leave_during_shared_extension() {
     let mut class = class();
     let sign_up = v1::UpdateTeamSetRequest {
