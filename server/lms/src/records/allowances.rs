@@ -10,10 +10,9 @@ use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};
 
 use crate::access::actor::CourseAccess;
-use crate::records::audience;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
-use crate::records::{anonymous, assignment, dates, group};
+use crate::records::{anonymous, assignment, audience, dates, group};
 use crate::store::keys::{ID_BYTES, key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
@@ -121,7 +120,8 @@ impl Book {
         Ok(self.account(store, user_id)?.balances.into_iter().map(|balance| (balance.name, balance.left)).collect())
     }
 
-    /// Returns true if a student gets back what they paid to extend an assignment, because they are excused from it.
+    /// Returns true if a student gets back what they paid to extend an assignment, because it was deleted or they are
+    /// excused from it.
     fn is_refunded(&self, store: &dyn Store, assignment_id: &str, user_id: &str, row: &Row) -> StoreResult<bool> {
         if store.feature_level()? < levels::TRUE_BALANCES {
             return Ok(false);
@@ -129,7 +129,8 @@ impl Book {
         let Some(extended) = store.record(tables::Assignments, &key2(&self.course_id, assignment_id))? else {
             return Ok(false);
         };
-        Ok(row.cell(extended.number).excused
+        Ok(extended.deleted
+            || row.cell(extended.number).excused
             || audience::status_of(store, &extended, user_id)? == audience::Status::Excused)
     }
 

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     AssignmentRecord, CourseRecord, EnrollmentRecord, RecalculationRecord, ScheduleRecord, ScheduledRecalculation,
-    schedule_record::What,
 };
 use lectern_proto::v1::{CourseState, EventKind};
 
@@ -64,9 +64,9 @@ pub(crate) fn late_rules_changed(
     queue(tx, ScheduledRecalculation { skip_on_time: true, ..job(course_id) }, students)
 }
 
-/// Queues a recalculation of late work after excuses from an assignment have changed, because an excuse refunds what a
+/// Queues a recalculation of late work after an assignment was deleted or its excuses changed. Both refund what a
 /// student paid for an extension.
-pub(crate) fn excuses_changed(
+pub(crate) fn refunds_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     students: Option<&BTreeSet<String>>,

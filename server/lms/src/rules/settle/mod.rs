@@ -33,7 +33,7 @@ use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
-pub(crate) use batches::{excuses_changed, late_rules_changed, points_changed, rules_changed};
+pub(crate) use batches::{late_rules_changed, points_changed, refunds_changed, rules_changed};
 pub(crate) use cause::Cause;
 use facts::{RuleChange, Rules, Trigger};
 use student::Student;

@@ -267,6 +267,7 @@ pub(crate) fn delete_assignment(
         },
     );
     put(tx, &assignment, assignment::is_published(&assignment))?;
+    settle::refunds_changed(tx, &assignment, None)?;
     Ok(v1::DeleteAssignmentResponse {})
 }
 

@@ -148,7 +148,7 @@ fn write(
     }
     tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
     deadline_sweep::sweep_assignment(tx, &assignment, target.students().as_ref())?;
-    settle::excuses_changed(tx, &assignment, target.students().as_ref())?;
+    settle::refunds_changed(tx, &assignment, target.students().as_ref())?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,

@@ -202,7 +202,7 @@ pub(crate) fn on_sections_changed(
     for assignment in published.iter().filter(|it| it.overrides > 0 || audience::depends_on_sections(it)) {
         deadline_sweep::sweep_assignment(tx, assignment, students)?;
         if !assignment.excused_section_ids.is_empty() {
-            settle::excuses_changed(tx, assignment, students)?;
+            settle::refunds_changed(tx, assignment, students)?;
         }
         if quiz::is_quiz(assignment) {
             closing::reschedule(tx, &course, assignment, students)?;
