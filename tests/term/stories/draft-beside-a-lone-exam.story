@@ -8,4 +8,3 @@
 7 +0h ines set_grade {"assignment":"hw-loops","user":"ada","score":400000}
 8 +0h ines set_grade {"assignment":"hw-lists","user":"ada","score":500000}
 9 +0h ines set_grade {"assignment":"final","user":"ada","score":900000}
-10 +0h ines create_assignment {"slug":"makeup","settings":{"title":"makeup","points_possible":1000000,"submission_types":[4],"published":false,"group":"exams"}}
