@@ -27,8 +27,6 @@ use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
 use crate::assignments::assignment::screen::Assignments;
 use crate::courses::course;
 use crate::courses::materials::screen::Materials;
-use crate::deadlines::late_work::screen::Requests;
-use crate::deadlines::outages::screen::Outages;
 use crate::legacy::listing::screen_of;
 use crate::legacy::section_filter::BySection;
 use crate::people::roster::screen::People;
@@ -145,7 +143,7 @@ impl CourseScreen {
                 slug,
             ))),
             Section::Gradebook => Box::new(GradebookSection::new(slug)),
-            Section::Requests => Box::new(screen_of(Requests::new(slug))),
+            Section::Requests => Box::new(crate::deadlines::late_work::screen::list(slug)),
             Section::Audit => Box::new(screen_of(Audit { course: slug.to_owned() })),
         }
     }
@@ -232,7 +230,7 @@ impl Screen<Instructor> for CourseScreen {
             NEXT_SECTION => self.show(self.active_tab + 1, cx),
             PREVIOUS_SECTION => self.show(self.active_tab + Section::ALL.len() - 1, cx),
             SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
-            OUTAGES => cx.push(screen_of(Outages { course: self.slug.clone() })),
+            OUTAGES => cx.push(crate::deadlines::outages::screen::list(&self.slug)),
             COURSE_SETTINGS => {
                 if let Some(course) = cx.model.cache.courses.get(&self.slug) {
                     cx.push(course::form::edit(course));

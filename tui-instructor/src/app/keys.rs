@@ -14,7 +14,7 @@ use crate::assignments::builder::keys::{BUILDER_SCOPE, PICK_QUESTIONS_SCOPE};
 use crate::autograding::keys::{CHECKER_SCOPE, RERUN_SCOPE, TEST_RESULTS_SCOPE};
 use crate::courses::course::keys::COURSES_SCOPE;
 use crate::courses::materials::keys::{MATERIALS_SCOPE, OPENINGS_SCOPE};
-use crate::deadlines::extensions::keys::{OVERRIDES_SCOPE, TIME_REQUESTS_SCOPE};
+use crate::deadlines::extensions::keys::{EXTENSIONS_SCOPE, TIME_REQUESTS_SCOPE};
 use crate::deadlines::late_rules::keys::{BALANCES_SCOPE, LATE_RULES_SCOPE};
 use crate::deadlines::late_work::keys::{REQUEST_SCOPE, REQUESTS_SCOPE};
 use crate::deadlines::outages::keys::{EXTENDING_SCOPE, OUTAGES_SCOPE};
@@ -53,7 +53,7 @@ pub const SCOPES: &[Scope] = &[
     BUILDER_SCOPE,
     PICK_QUESTIONS_SCOPE,
     crate::assignments::rehearsal::REHEARSAL_SCOPE,
-    OVERRIDES_SCOPE,
+    EXTENSIONS_SCOPE,
     LATE_RULES_SCOPE,
     BALANCES_SCOPE,
     TIME_REQUESTS_SCOPE,

@@ -19,10 +19,6 @@ use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment;
 use crate::courses::course::screen::Courses;
-use crate::deadlines::extensions::requests::TimeRequests;
-use crate::deadlines::late_rules::balances::Balances;
-use crate::deadlines::late_rules::screen::LateRuleList;
-use crate::deadlines::outages::screen::Outages;
 use crate::grading::regrades::screen::Regrades;
 use crate::home::waiting::WorkToGrade;
 use crate::legacy::listing::screen_of;
@@ -31,7 +27,6 @@ use crate::people::student::screen::StudentScreen;
 use crate::people::teams::screen::TeamSets;
 use crate::people::{join_codes, roster};
 use crate::quizzes::bank::screen::BankScreen;
-use crate::quizzes::mastery::screen::Topics;
 use crate::results::final_grades::screen::FinalGradesScreen;
 use crate::results::formulas::screen::Formulas;
 use crate::results::gradebook::statistics::StatisticsScreen;
@@ -66,9 +61,9 @@ const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("New assignment", "add create", |course, cx| cx.push(assignment::form::create(&course, cx.model))),
     ("Question bank", "quiz items", |course, cx| cx.push(BankScreen::new(&course))),
     ("Regrade requests", "regrades", |course, cx| cx.push(screen_of(Regrades::new(&course)))),
-    ("Extension requests", "more time", |course, cx| cx.push(screen_of(TimeRequests::new(&course)))),
-    ("Late rules", "penalty policy", |course, cx| cx.push(screen_of(LateRuleList { course }))),
-    ("Late days", "allowances", |course, cx| cx.push(screen_of(Balances { course }))),
+    ("Extension requests", "more time", |course, cx| cx.push(crate::deadlines::extensions::requests::list(&course))),
+    ("Late rules", "penalty policy", |course, cx| cx.push(crate::deadlines::late_rules::screen::list(&course))),
+    ("Late days", "allowances", |course, cx| cx.push(crate::deadlines::late_rules::balances::list(&course))),
     ("Groups and weights", "policy drops scheme", |course, cx| cx.push(screen_of(Groups { course }))),
     ("Formulas", "columns result table", |course, cx| cx.push(screen_of(Formulas { course }))),
     ("Final grades", "registrar end of term", |course, cx| cx.push(FinalGradesScreen::new(&course))),
@@ -77,8 +72,8 @@ const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     }),
     ("Teams", "groups", |course, cx| cx.push(screen_of(TeamSets { course }))),
     ("Join codes", "enrol", |course, cx| cx.push(join_codes::screen::list(&course))),
-    ("Topics", "mastery difficult", |course, cx| cx.push(screen_of(Topics { course }))),
-    ("Outages", "server down", |course, cx| cx.push(screen_of(Outages { course }))),
+    ("Topics", "mastery difficult", |course, cx| cx.push(crate::quizzes::mastery::screen::list(&course))),
+    ("Outages", "server down", |course, cx| cx.push(crate::deadlines::outages::screen::list(&course))),
 ];
 
 /// Starts loading the people, materials, assignments and groups of the current courses.

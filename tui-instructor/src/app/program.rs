@@ -271,7 +271,7 @@ impl SharedScreens for Instructor {
     }
 
     fn open_time_requests(cx: &mut Cx<'_>, course: &str, _assignment: &str) {
-        cx.push(crate::legacy::listing::screen_of(crate::deadlines::extensions::requests::TimeRequests::new(course)));
+        cx.push(crate::deadlines::extensions::requests::list(course));
     }
 
     fn open_assignment(cx: &mut Cx<'_>, course: &str, assignment: &str) {

@@ -19,9 +19,6 @@ use crate::autograding::rerun::RerunScreen;
 use crate::autograding::results::TestResults;
 use crate::courses::course;
 use crate::courses::materials::keys::NEW_MODULE;
-use crate::deadlines::extensions::requests::TimeRequests;
-use crate::deadlines::extensions::screen::Overrides;
-use crate::deadlines::late_rules::screen::LateRuleList;
 use crate::grading::bulk;
 use crate::grading::marking::keys::{FETCH_WORK, GRADERS, HIDE, POST, SIMILAR};
 use crate::grading::regrades::screen::Regrades;
@@ -120,7 +117,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         "extend set {} --student NAME --by 2d --reason TEXT",
         "grant more time deadline student section attempt",
     )
-    .opens(|it, cx| cx.push(screen_of(Overrides { hw: hw(it) })))
+    .opens(|it, cx| cx.push(crate::deadlines::extensions::screen::list(&hw(it))))
     .then(&ADD),
     Task::new(
         "Take attendance",
@@ -152,7 +149,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         .opens(materials)
         .then(&NEW_MODULE),
     Task::new("Decide extension requests", COURSE, "extend requests {}", "grant decline approve")
-        .opens(|it, cx| cx.push(screen_of(TimeRequests::new(&it.name)))),
+        .opens(|it, cx| cx.push(crate::deadlines::extensions::requests::list(&it.name))),
     Task::new("Decide regrade requests", COURSE, "regrade list {}", "grant decline answer appeal remark")
         .opens(|it, cx| cx.push(screen_of(Regrades::new(&it.name)))),
     Task::new("Decide on late work", COURSE, "late-work list {}", "grant decline accept requests submissions")
@@ -208,7 +205,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         "announcement create COURSE --title TEXT --body TEXT",
         "announce message correction running exam writing",
     )
-    .opens(|it, cx| cx.push(proctoring::screen::announcement_form(&hw(it), None, cx.model))),
+    .opens(|it, cx| cx.push(proctoring::form::announcement(&hw(it), None, cx.model))),
     Task::new(
         "Show quiz results",
         QUIZ,
@@ -225,7 +222,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     .opens(|it, cx| cx.push(BankScreen::new(&it.name)))
     .then(&ADD),
     Task::new("Import questions", COURSE, "question import {} FILE", "upload quiz canvas moodle qti gift")
-        .opens(|it, cx| cx.push(import::items(&it.name))),
+        .opens(|it, cx| cx.push(crate::quizzes::bank::form::import(&it.name))),
     Task::new(
         "Export the gradebook",
         COURSE,
@@ -250,7 +247,7 @@ pub const TASKS: &[Task<Instructor>] = &[
         .opens(groups)
         .then(&POLICY),
     Task::new("Edit the late rules", COURSE, "late show {}", "change set penalty policy deduction")
-        .opens(|it, cx| cx.push(screen_of(LateRuleList { course: it.name.clone() }))),
+        .opens(|it, cx| cx.push(crate::deadlines::late_rules::screen::list(&it.name))),
     Task::new("Excuse a student", STUDENT, "roster show {}", "sick ill exempt absence work"),
     Task::new(
         "Give extra time in all quizzes",

@@ -2,5 +2,6 @@
 
 pub mod assignment;
 pub mod attendance;
+pub mod blueprint;
 pub mod builder;
 pub mod rehearsal;

@@ -8,7 +8,6 @@ use ratatui::text::{Line, Span};
 
 use crate::app::course_screen::{CourseScreen, Section};
 use crate::app::program::Cx;
-use crate::deadlines::extensions::requests::TimeRequests;
 use crate::grading::marking::queue::QueueScreen;
 use crate::grading::regrades::screen::Regrades;
 use crate::legacy::listing::screen_of;
@@ -63,7 +62,7 @@ impl Task {
     pub fn open(&self, cx: &mut Cx<'_>) {
         let course = &self.course;
         match (self.kind, self.assignment.clone()) {
-            (Kind::Extensions, _) => cx.push(screen_of(TimeRequests::new(course))),
+            (Kind::Extensions, _) => cx.push(crate::deadlines::extensions::requests::list(course)),
             (Kind::LateWork, _) => cx.push(CourseScreen::new(course, Section::Requests)),
             (Kind::Threads, _) => cx.push(CourseScreen::open_threads(course)),
             (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),

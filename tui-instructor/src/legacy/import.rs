@@ -23,7 +23,6 @@ use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Preview, R
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 use crate::courses::course;
-use crate::ui::fields::split_commas;
 use crate::ui::keys::{APPLY, IMPORT_SCOPE};
 
 /// The height of the selected row's reason, below the table.
@@ -82,26 +81,6 @@ pub fn teams(course: &str, set: &str) -> FormScreen {
     })
     .file_fields(&["teams"])
     .note("Students who are not in the file keep their team.")
-    .note(PREVIEW_NOTE)
-}
-
-/// Builds the form for importing questions from a QTI or GIFT file into the question bank.
-pub fn items(course: &str) -> FormScreen {
-    let form = Form::new([
-        Field::paths("file", "Questions").required().hint("QTI 1.2 as Canvas exports it (.zip), or Moodle's GIFT"),
-        Field::list("topics", "Topics").hint("of all of them, such as: loops, recursion"),
-        Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|level| (level, level))),
-    ]);
-    let course = course.to_owned();
-    FormScreen::new(format!("Import questions into the bank of {course}"), "this", form, move |form| {
-        Ok(FormAction::Preview(ImportFiles::Items {
-            course: course.clone(),
-            file: one_path(form, "file")?,
-            topics: split_commas(&form.text("topics")),
-            difficulty: form.choice("difficulty").parse().unwrap_or(1),
-        }))
-    })
-    .file_fields(&["file"])
     .note(PREVIEW_NOTE)
 }
 

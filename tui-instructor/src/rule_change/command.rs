@@ -16,7 +16,7 @@ use serde_json::json;
 
 use crate::results::final_grades;
 use crate::rule_change::args::{ConsentArgs, ImportArgs};
-use crate::rule_change::{self, Answer, Consent, Impact, Plan, Question, RuleWrite, User};
+use crate::rule_change::{self, Consent, Impact, Plan, RuleWrite, User};
 
 /// A write that can change grades, as a screen sends it. The user first sees how grades would change, and may cancel.
 #[derive(Clone, Debug, PartialEq)]
@@ -117,7 +117,8 @@ fn note_impact(write: &Request, impact: Option<Impact>, session: &Session) {
     }
 }
 
-fn user(args: ConsentArgs, session: &Session) -> User<'_> {
+/// Returns who answers the questions about a change.
+pub fn user(args: ConsentArgs, session: &Session) -> User<'_> {
     if let Some(reply) = Reply::of(session) {
         return User::Screen(reply);
     }
@@ -200,32 +201,6 @@ fn notes(writes: &[Request], plan: &Plan) -> Vec<String> {
         ));
     }
     notes
-}
-
-/// Offers to regrade the quizzes that used a question's old answer key. Returns true if they were regraded.
-pub async fn offer_regrade(
-    update: &v1::UpdateItemRequest,
-    response: &v1::UpdateItemResponse,
-    (regrade, lower): (bool, bool),
-    session: &Session,
-) -> Result<bool> {
-    let quizzes = &response.old_key_quizzes;
-    if quizzes.is_empty() {
-        return Ok(false);
-    }
-    let args = ConsentArgs { lower, ..ConsentArgs::default() };
-    if regrade || user(args, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
-        return Ok(apply_all(rule_change::regrades(update, response), args, false, session).await?.is_some());
-    }
-    if !session.is_json() {
-        for quiz in quizzes {
-            session.note(&format!(
-                "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {}/{quiz} {} --new-key --reason TEXT",
-                update.course, update.number
-            ));
-        }
-    }
-    Ok(false)
 }
 
 /// Runs `grade recalculate`, and waits for the server to finish. This applies the current rules to frozen grades, which

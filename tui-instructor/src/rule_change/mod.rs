@@ -23,7 +23,7 @@ use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 
 pub use args::ConsentArgs;
-pub use command::{Reviewed, apply, apply_all};
+pub use command::{Reviewed, apply, apply_all, user};
 pub use impact::{Impact, preview};
 pub use old_servers::check_server;
 pub use question::{Answer, Prompt, Question, User};
@@ -122,23 +122,6 @@ async fn scaling(
         ..Default::default()
     };
     Ok((from > 0 && to > 0 && from != to).then_some((request, from, to)))
-}
-
-/// Returns a regrade request for each quiz that was scored with the updated question's old answer key.
-pub fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -> Vec<v1::RegradeItemRequest> {
-    let regrade = |quiz: &String| v1::RegradeItemRequest {
-        course: update.course.clone(),
-        assignment: quiz.clone(),
-        regrade: Some(v1::ItemRegrade {
-            item: update.number,
-            rule: v1::RegradeRule::NewKey.into(),
-            version: response.version,
-            ..Default::default()
-        }),
-        reason: "the answer key was corrected".into(),
-        ..Default::default()
-    };
-    response.old_key_quizzes.iter().map(regrade).collect()
 }
 
 /// Returns the error for a feature that needs a server of version 0.3.

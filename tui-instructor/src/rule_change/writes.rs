@@ -50,7 +50,6 @@ macro_rules! rule_writes {
                 // Previews run before test files are uploaded. A new checker (version 0) has no tests on the server
                 // yet, so it can't be previewed.
                 Change::SetTests { request, .. } if request.base_version > 0 => vec![request],
-                Change::WriteTests { request, .. } if request.base_version > 0 => vec![request],
                 Change::ImportRosters(rosters) => rosters.iter_mut().map(|it| it as &mut dyn RuleWrite).collect(),
                 _ => Vec::new(),
             }

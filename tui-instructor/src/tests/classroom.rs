@@ -1,23 +1,8 @@
 //! Tests for the section filter, attendance, the live view of a quiz, and submitting work on a student's behalf.
 
-use lectern_proto::v1::{self, Presence};
-use lectern_tui_kit::screen::Screen;
-use lectern_tui_kit::testkit::Harness;
-
-use super::fake::{Fake, NOW, Scenario};
-use super::{keys, settle_altered, signed_in, start_and_press};
-use crate::app::effects::{Change, Effect, Message};
-use crate::app::model::AssignmentRef;
-use crate::app::program::Instructor;
-use crate::assignments::attendance::screen::AttendanceScreen;
-use crate::quizzes::proctoring::screen::LiveQuizScreen;
-
-fn open<S: Screen<Instructor> + 'static>(screen: fn(AssignmentRef) -> S) -> (Harness<Instructor>, Fake) {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), screen(AssignmentRef::new("cs101", "lab3")), NOW);
-    program.serve(&mut fake);
-    (program, fake)
-}
+use super::fake::{Fake, Scenario};
+use super::{keys, settle_altered, start_and_press};
+use crate::app::effects::{Change, Message};
 
 #[test]
 fn lists_can_be_filtered_by_section() {
@@ -62,72 +47,6 @@ fn assignments_can_be_filtered_by_section() {
 }
 
 #[test]
-fn can_mark_attendance_while_save_is_pending() {
-    let (mut program, mut fake) = open(AttendanceScreen::new);
-    program.keys("y n");
-    program.serve(&mut fake);
-    let marks = fake.changes.iter().map(|change| {
-        let Change::MarkAttendance(request) = change else { panic!("{change:?}") };
-        (request.users[0].as_str(), request.presence())
-    });
-    assert_eq!(marks.collect::<Vec<_>>(), [("ada", Presence::Present), ("bob", Presence::Absent)]);
-}
-
-#[test]
-fn rest_present_spares_those_marked_absent() {
-    let (mut program, mut fake) = open(AttendanceScreen::new);
-    program.keys("n Y");
-    keys(&mut program, &mut fake, "y");
-    let Some(Change::Several(all)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let [Change::MarkAttendance(request)] = &all[..] else { panic!("{all:?}") };
-    assert_eq!((request.users.join(" "), request.presence()), ("bob cy".into(), Presence::Present));
-}
-
-#[test]
-fn showing_room_code_hides_student_names() {
-    let (mut program, mut fake) = open(AttendanceScreen::new);
-    keys(&mut program, &mut fake, "v v K");
-    assert!(matches!(fake.changes.last(), Some(Change::OpenRoomCode(request)) if request.section == "Lab 2"));
-    program.assert_shows("lectern-student attend 482913");
-    program.assert_hides("Bob");
-    program.advance_time(301_000);
-    program.assert_shows("No room code is open.");
-}
-
-#[test]
-fn live_quiz_screen_counts_down_and_reloads() {
-    let (mut program, _) = open(LiveQuizScreen::new);
-    program.assert_shows("1 under way, 1 finished, 1 not started");
-    program.assert_shows("10:00");
-    program.advance_time(61_000);
-    program.assert_shows("8:59");
-    let poll = program.take(|effect| *effect == Effect::Poll).unwrap();
-    program.finish(&poll, vec![Message::Paused]);
-    assert_eq!(program.effects().count(), 2);
-}
-
-#[test]
-fn extra_quiz_time_goes_to_selected_section() {
-    let (mut program, mut fake) = open(LiveQuizScreen::new);
-    keys(&mut program, &mut fake, "v T");
-    program.type_text("10");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::AddQuizTime(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    let section = v1::ExamineeSelection { section: "Lab 1".into(), ..Default::default() };
-    assert_eq!((request.seconds, request.selection.as_ref()), (600, Some(&section)));
-}
-
-#[test]
-fn reopening_quiz_attempt_warns_if_results_are_visible() {
-    let (mut program, mut fake) = open(LiveQuizScreen::new);
-    keys(&mut program, &mut fake, "j r");
-    program.assert_shows("Results are already visible");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::ReopenQuizAttempts(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!((request.seconds, request.selection.clone().unwrap().users), (0, vec!["bob".to_owned()]));
-}
-
-#[test]
 fn instructor_can_submit_files_for_student() {
     let (mut program, mut fake) = start_and_press("enter enter U");
     program.type_text("main.py");
@@ -144,17 +63,6 @@ fn announcement_can_be_limited_to_one_section() {
     program.assert_shows("Only the section Section A sees it.");
     keys(&mut program, &mut fake, "alt-p");
     program.assert_shows("The whole course sees it.");
-}
-
-#[test]
-fn announces_from_running_quiz() {
-    let (mut program, mut fake) = open(LiveQuizScreen::new);
-    keys(&mut program, &mut fake, "a");
-    program.assert_shows("the whole course");
-    program.type_text("Give whole minutes.");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let [Change::CreateAnnouncement(request)] = &fake.changes[..] else { panic!("{}", program.screen()) };
-    assert_eq!((&*request.title, &*request.body), ("lab3", "Give whole minutes."));
 }
 
 #[test]

@@ -203,7 +203,7 @@ fn extension_finds_student_by_name() {
     program.keys("end");
     program.type_text(" 2");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::PostponeDates(request)) = fake.changes.last() else { panic!("{}", program.screen()) };
+    let request = program.last::<crate::rule_change::Reviewed<v1::PostponeDatesRequest>>().0;
     assert_eq!((&*request.user, request.seconds), ("blaise1", 3 * 86_400));
 }
 

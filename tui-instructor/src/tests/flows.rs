@@ -262,7 +262,7 @@ fn declines_late_work_with_reason() {
     let (mut program, mut fake) = start_and_press("enter 7 x");
     program.type_text("the solution was discussed already");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::DecideExtensionRequest(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<v1::DecideExtensionRequestRequest>();
     assert!(!request.accept && request.request_id == "r1" && !request.reason.is_empty());
 }
 
@@ -504,7 +504,7 @@ fn creates_edits_and_ends_extensions() {
     program.keys("tab tab");
     program.type_text("2026-12-01 12:00");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
     assert_eq!((request.section.as_str(), request.user.as_str(), request.base_revision), ("Section A", "", 0));
     // The due time is noon in the course's time zone, Europe/Berlin.
     let due = Some(v1::OverriddenDate { at_ms: Some(1_796_122_800_000) });
@@ -516,14 +516,14 @@ fn creates_edits_and_ends_extensions() {
     program.keys("shift-tab shift-tab ctrl-u");
     program.type_text("30m");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
     assert_eq!((request.user.as_str(), request.base_revision), ("blaise", 2));
     assert_eq!(request.settings.map(|settings| settings.extra_seconds), Some(1_800));
 
     keys(&mut program, &mut fake, "j x");
     program.assert_shows("Delete the extension for all of Section B");
     keys(&mut program, &mut fake, "y");
-    let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<crate::rule_change::Reviewed<v1::SetOverrideRequest>>().0;
     assert_eq!((request.section.as_str(), request.settings), ("Section B", Some(v1::OverrideSettings::default())));
 }
 

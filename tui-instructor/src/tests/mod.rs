@@ -2,7 +2,6 @@
 //! resulting effects and rendered screens.
 
 mod attempts;
-mod builder;
 mod changes;
 mod checks;
 mod classroom;
@@ -14,11 +13,9 @@ mod flows;
 mod formulas;
 mod grading;
 mod guide;
-mod late;
 mod marking;
 mod people;
 pub mod pictures;
-mod quizzes;
 mod random;
 mod situations;
 mod slow;

@@ -172,7 +172,7 @@ fn new_quiz_without_group_shows_warning() {
     program.type_text("Loops");
     keys(&mut program, &mut fake, "tab tab right ctrl-s");
     program.assert_hides("It does not count");
-    let Some(Change::CreateQuiz { settings, asked, .. }) = fake.changes.last() else { panic!("no quiz") };
+    let crate::quizzes::quiz::Create { assignment: settings, quiz: asked, .. } = program.last();
     assert_eq!(settings.group, "g1");
     assert!(asked.shuffle_options && !asked.shuffle_questions);
 }
@@ -260,6 +260,6 @@ fn accepts_late_work_from_detail_screen() {
     let (mut program, mut fake) = start_and_press("enter 7 enter");
     program.assert_shows("Here it is.");
     keys(&mut program, &mut fake, "y ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::DecideExtensionRequest(request)) if request.accept));
+    assert!(program.last::<v1::DecideExtensionRequestRequest>().accept);
     program.assert_shows("Late-work requests");
 }

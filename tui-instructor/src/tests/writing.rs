@@ -16,6 +16,7 @@ use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::quizzes::quiz::screen::QuizScreen;
+use crate::rule_change::Reviewed;
 
 /// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
@@ -37,37 +38,24 @@ fn open_editor(program: &mut Harness<Instructor>) -> (Issued<Instructor>, String
     (editor, text)
 }
 
-/// Takes the pending `SetQuiz` request and returns it with its base revision.
-fn take_quiz_save(program: &mut Harness<Instructor>) -> (Issued<Instructor>, u64) {
-    let issued = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("a change is sent");
-    let Work::Program(Effect::Change { change: Change::SetQuiz(request), .. }) = &issued.work else {
-        panic!("{issued:?}")
-    };
-    let revision = request.base_revision;
-    (issued, revision)
-}
-
 #[test]
 fn conflicting_quiz_edit_needs_second_save() {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = open(QuizScreen::new(hw()), &mut fake);
     let (editor, text) = open_editor(&mut program);
     program.change(event(v1::EventKind::Quiz));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Quiz(Ok(results)) = message {
-            results.quiz.revision = 4;
-        }
-    });
+    let mut newer = super::fake::quizzes::results();
+    newer.quiz.revision = 4;
+    program.answer_query::<crate::quizzes::quiz::Results>(Ok(newer));
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text.replace("30m", "45m"))));
-    let (saving, revision) = take_quiz_save(&mut program);
-    assert_eq!(revision, 3);
+    assert_eq!(program.last::<Reviewed<v1::SetQuizRequest>>().0.base_revision, 3);
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
-    program.finish(&saving, vec![Message::Changed(Err(stale))]);
+    program.answer_change::<Reviewed<v1::SetQuizRequest>>(Err(stale));
     program.assert_shows("somebody else changed it");
     let (editor, text) = open_editor(&mut program);
     assert!(text.contains("45m"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
-    assert_eq!(take_quiz_save(&mut program).1, 4);
+    assert_eq!(program.last::<Reviewed<v1::SetQuizRequest>>().0.base_revision, 4);
 }
 
 /// Saves the open form, and makes the fake cluster refuse the request as stale, as if another user had saved first.
@@ -216,16 +204,26 @@ fn course_form_preserves_concurrent_syllabus_edit() {
     assert_eq!(request.title.as_deref(), Some("Introduction to Programming!"));
 }
 
+/// Saves the open form of an extension, which the fake cluster refuses as stale.
+fn save_extension_with_conflict(program: &mut Harness<Instructor>) {
+    program.keys("ctrl-s");
+    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
+    program.answer_change::<Reviewed<v1::SetOverrideRequest>>(Err(stale));
+}
+
 #[test]
 fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
-    let change = resave_after_conflict("enter o enter shift-tab", "ill", |message| {
-        let Message::Overrides(Ok(all)) = message else { return };
-        for it in all {
-            it.revision = 5;
-            it.settings.get_or_insert_default().extra_attempts = 2;
-        }
-    });
-    let Change::SetOverride(request) = change else { panic!("{change:?}") };
+    let (mut program, mut fake) = start_and_press("enter o enter shift-tab");
+    program.type_text("ill");
+    save_extension_with_conflict(&mut program);
+    let mut theirs = super::fake::dates::overrides();
+    for it in &mut theirs {
+        it.revision = 5;
+        it.settings.get_or_insert_default().extra_attempts = 2;
+    }
+    program.answer_query::<crate::deadlines::extensions::Extensions>(Ok(theirs));
+    keys(&mut program, &mut fake, "ctrl-s");
+    let Reviewed(request) = program.last::<Reviewed<v1::SetOverrideRequest>>();
     let attempts = request.settings.map(|settings| settings.extra_attempts);
     assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
 
@@ -281,11 +279,11 @@ fn form_switches_to_editing_if_new_item_already_exists() {
     program.type_text("ill");
     program.keys("tab tab");
     program.type_text("blaise");
-    save_with_conflict(&mut program);
+    save_extension_with_conflict(&mut program);
     program.serve(&mut fake);
     program.assert_shows("Extension for Blaise Pascal");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let request = program.last::<Reviewed<v1::SetOverrideRequest>>().0;
     let time = request.settings.map(|settings| settings.extra_seconds);
     assert_eq!((&*request.user, &*request.reason, request.base_revision, time), ("blaise", "ill", 2, Some(900)));
 
@@ -418,7 +416,7 @@ fn announcement_conflict_is_shown_before_overwriting() {
 /// before the text is discarded.
 #[test]
 fn invalid_question_text_is_kept_as_draft() {
-    let (mut program, fake) = start_and_press("enter b");
+    let (mut program, _) = start_and_press("enter b");
     let (editor, text) = open_editor(&mut program);
     program.finish_kit(&editor, KitAnswer::Edited(Ok(format!("{text}[["))));
     program.assert_shows("Not saved: ");
@@ -432,7 +430,7 @@ fn invalid_question_text_is_kept_as_draft() {
     program.finish_kit(&editor, KitAnswer::Edited(Err(Failure::local("the editor fell over"))));
     program.keys("esc");
     program.assert_shows("Discard what you wrote?");
-    assert!(fake.changes.is_empty());
+    assert!(!program.operations().iter().any(lectern_tui_kit::operation::Operation::is_change));
 }
 
 #[test]
@@ -442,7 +440,7 @@ fn unedited_example_rubric_is_not_saved() {
     let (editor, text) = open_editor(&mut program);
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     program.serve(&mut fake);
-    assert!(fake.changes.is_empty());
+    assert!(!program.operations().iter().any(lectern_tui_kit::operation::Operation::is_change));
     program.assert_shows("so no rubric was saved");
 }
 

@@ -10,12 +10,12 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
+use super::form::FormScreen;
 use super::keys::DETAIL_SCOPE;
 use super::labels;
 use crate::app::effects::Message;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
-use crate::legacy::form::FormScreen;
 
 /// Returns the form that an action opens, or `None` if the action has no form.
 type FormForAction = Box<dyn Fn(&Action) -> Option<FormScreen>>;

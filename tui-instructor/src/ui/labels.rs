@@ -118,3 +118,8 @@ pub fn extra_credit_question(score: i64, possible: i64) -> Option<Confirm> {
         yes: "save".into(),
     })
 }
+
+/// Returns the first line of a text, sanitized for the terminal.
+pub fn first_line(source: &str) -> String {
+    lectern_text::clean(source.lines().next().unwrap_or_default())
+}

@@ -14,5 +14,6 @@ pub mod names;
 pub mod pick;
 pub mod private_files;
 pub mod section_filter;
+pub mod slots;
 pub mod table_file;
 pub mod writing;

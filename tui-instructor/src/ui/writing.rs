@@ -1,13 +1,12 @@
 //! Lets the user edit a value as text in an external editor. If saving fails, the text is kept for the next edit. If
 //! someone else changes the value while the editor is open, the user is warned before overwriting that change.
 
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{KitWork, Tone, Unsaved};
 
-use crate::app::effects::Change;
-use crate::app::program::Cx;
+use crate::app::{Cx, Job};
 
 /// The state of editing a `T` in an external editor.
 #[derive(Default)]
@@ -18,6 +17,7 @@ pub struct ExternalEdit<T> {
     /// The draft, as `(base, text)`. `text` is edited but not saved yet, and `base` is the value from which the edit
     /// started. `base` is `None` if someone else has saved a newer value in the meantime.
     draft: Option<(Option<T>, String)>,
+    saving: Ticket<()>,
 }
 
 impl<T: Clone> ExternalEdit<T> {
@@ -33,50 +33,62 @@ impl<T: Clone> ExternalEdit<T> {
         self.editing = Some((request, base, untouched));
     }
 
-    /// Handles the editor closing. Returns the value that was edited and the new text, or `None` if the user changed
-    /// nothing or the editor failed.
-    pub fn finish(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) -> Option<(T, String)> {
-        let (_, base, untouched) = self.editing.take_if(|(asked, ..)| *asked == request)?;
+    /// Returns true if `request` is the one that opened this editor.
+    pub fn awaits(&self, request: RequestId) -> bool {
+        self.editing.as_ref().is_some_and(|(asked, ..)| *asked == request)
+    }
+
+    /// Handles the editor closing. Returns true if the user left the text as it was.
+    ///
+    /// `save` gets the edited value and the new text. It returns the job that saves them, `None` if there is nothing to
+    /// save, or what is wrong with the text. The text stays as a draft until the job has succeeded.
+    pub fn finish(
+        &mut self,
+        request: RequestId,
+        answer: KitAnswer,
+        cx: &mut Cx<'_>,
+        save: impl FnOnce(&T, &str) -> Result<Option<Job>, String>,
+    ) -> bool {
+        let Some((_, base, untouched)) = self.editing.take_if(|(asked, ..)| *asked == request) else { return false };
         match answer {
-            KitAnswer::Edited(Ok(text)) if untouched.as_ref().is_some_and(|before| before.trim() == text.trim()) => {
-                None
-            }
+            KitAnswer::Edited(Ok(text)) if untouched.is_some_and(|before| before.trim() == text.trim()) => return true,
             KitAnswer::Edited(Ok(text)) => {
-                self.draft = None;
-                Some((base, text))
+                let job = save(&base, &text);
+                self.draft = Some((Some(base), text));
+                match job {
+                    Ok(Some(job)) => self.saving = cx.start(job),
+                    Ok(None) => self.draft = None,
+                    Err(problem) => {
+                        cx.toast(
+                            Tone::Bad,
+                            format!("Not saved: {problem}. Press the same key to edit your text again."),
+                        );
+                    }
+                }
             }
-            KitAnswer::Edited(Err(failure)) => {
-                cx.toast(Tone::Bad, failure.sentence());
-                None
-            }
-            _ => None,
+            KitAnswer::Edited(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            _ => {}
+        }
+        false
+    }
+
+    /// Takes the result of saving. After a conflict, which the user has been told about, the next edit is based on the
+    /// latest value.
+    pub fn answered(&mut self) {
+        match (self.saving.take(), &mut self.draft) {
+            (Some(Ok(())), draft) => *draft = None,
+            (Some(Err(failure)), Some((base, _))) if failure.has_reason("STALE_REVISION") => *base = None,
+            _ => {}
         }
     }
 
-    /// Keeps the text as a draft until the cluster accepts it.
-    pub fn keep_draft(&mut self, base: T, text: String) {
-        self.draft = Some((Some(base), text));
+    /// Returns true while the text is being saved.
+    pub fn is_saving(&self) -> bool {
+        self.saving.is_running()
     }
 
-    /// Tells the user why the text is invalid, and keeps the text as a draft so that the user can correct it.
-    pub fn reject(&mut self, base: T, text: String, problem: &str, cx: &mut Cx<'_>) {
-        cx.toast(Tone::Bad, format!("Not saved: {problem}. Press the same key to edit your text again."));
-        self.keep_draft(base, text);
-    }
-
-    /// Handles a failure to save. If the save conflicted with someone else's change, the next edit is based on the
-    /// latest value. The user has already been told about the conflict.
-    pub fn handle_failure(&mut self, failure: Option<&Failure>) {
-        if let Some((base, _)) = &mut self.draft
-            && failure.is_some_and(|failure| failure.has_reason("STALE_REVISION"))
-        {
-            *base = None;
-        }
-    }
-
-    /// If there is a draft, returns the warning to show before that draft is discarded. `change` tracks the request
-    /// that saves the draft.
-    pub fn unsaved(&self, change: &ConfirmedChange<Change>) -> Option<Unsaved> {
-        self.draft.as_ref().map(|_| change.unsaved("what you wrote"))
+    /// If there is a draft, returns the warning to show before that draft is discarded.
+    pub fn unsaved(&self) -> Option<Unsaved> {
+        self.draft.as_ref().map(|_| self.saving.unsaved("what you wrote"))
     }
 }

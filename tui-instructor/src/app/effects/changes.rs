@@ -5,7 +5,6 @@ use std::pin::Pin;
 
 use lectern_bundle::Bundle;
 use lectern_client::Call;
-use lectern_files::scratch::Scratch;
 use lectern_proto::v1;
 use lectern_session::Session;
 use lectern_sis::Excuse;
@@ -18,16 +17,12 @@ use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
 use crate::assignments::assignment::duplicate;
 use crate::assignments::assignment::duplicate::Copies;
-use crate::assignments::builder::io_tests;
-use crate::assignments::builder::io_tests::IoTest;
-use crate::assignments::builder::quiz::add_question;
 use crate::courses::folder;
 use crate::courses::folder::CopyOptions;
 use crate::grading::bulk::grade_file;
 use crate::grading::rubrics::criteria;
 use crate::grading::rubrics::criteria::CriteriaImport;
 use crate::people::roster::registrar;
-use crate::quizzes::quiz;
 use crate::results::final_grades;
 use crate::results::final_grades::Posted;
 
@@ -81,15 +76,6 @@ macro_rules! changes {
                 /// The request. Its upload id is filled in after the upload.
                 request: v1::SubmitForStudentRequest,
             },
-            /// Creates a quiz from questions in the question bank.
-            CreateQuiz {
-                /// The course and slug of the new quiz.
-                hw: AssignmentRef,
-                /// The settings of the quiz's assignment.
-                settings: v1::AssignmentSettings,
-                /// The quiz's questions and settings.
-                asked: v1::QuizSettings,
-            },
             /// Packs and uploads tests, and sets them as an assignment's checker.
             SetTests {
                 /// A zip file or folder with the tests.
@@ -97,15 +83,6 @@ macro_rules! changes {
                 /// The request. Its upload id is filled in after the upload.
                 request: v1::SetCheckerRequest,
             },
-            /// Sets an assignment's checker to tests that were written in forms.
-            WriteTests {
-                /// All of the assignment's tests.
-                tests: Vec<IoTest>,
-                /// The request. Its upload id is filled in after the upload.
-                request: v1::SetCheckerRequest,
-            },
-            /// Adds a new question to the question bank and to a quiz.
-            AddQuestion(AssignmentRef, v1::ItemContent),
             /// Makes several changes in order, and stops at the first refusal. The list must not be nested.
             Several(Vec<Change>),
             /// Saves a score that was typed into the gradebook.
@@ -204,19 +181,11 @@ macro_rules! changes {
                     request.upload_id = env.upload(key, &request.course, folder, files, reply).await?;
                     Made::SubmitForStudent(boxed_call(session, key, request, reply).await?)
                 }
-                Change::CreateQuiz { hw, settings, asked } => {
-                    let made = quiz::command::create_or_resume(&hw, settings, asked, session).await;
-                    Made::SetQuiz(check_auth(made, reply).await?)
-                }
                 Change::SetTests { tests, request } => {
                     let packed = tokio::task::spawn_blocking(move || Bundle::open(&tests)).await;
                     let bundle = packed.map_err(|error| Failure::local(error.to_string()))??;
                     Made::SetTests(set_tests(env, key, &bundle, None, request, reply).await?)
                 }
-                Change::WriteTests { tests, request } => {
-                    Made::SetTests(Box::pin(write_tests(env, key, &tests, request, reply)).await?)
-                }
-                Change::AddQuestion(hw, content) => Box::pin(add_question(&hw, content, key, session, reply)).await?,
                 Change::Several(_) => return Err(Failure::local("a list of changes cannot contain another list")),
                 Change::SetScore(typed) => Made::SetGrade(Box::pin(daily::set_score(session, key, typed, reply)).await?),
                 Change::Excuse { hw, users, reason } => {
@@ -270,24 +239,6 @@ fn boxed_call<Q: Call>(
     reply: &Reply<Instructor>,
 ) -> Pin<Box<impl Future<Output = Result<Q::Response, Failure>>>> {
     Box::pin(call_with_key(session, key, request, reply))
-}
-
-async fn write_tests(
-    env: &Env,
-    key: &str,
-    tests: &[IoTest],
-    request: v1::SetCheckerRequest,
-    reply: &Reply<Instructor>,
-) -> Result<Vec<String>, Failure> {
-    let scratch = Scratch::new()?;
-    let bundle = io_tests::pack(tests.iter(), &scratch.path().join("all"))?;
-    let public: Vec<&IoTest> = tests.iter().filter(|test| test.is_public).collect();
-    let public = if public.is_empty() {
-        None
-    } else {
-        Some(io_tests::pack(public.into_iter(), &scratch.path().join("public"))?)
-    };
-    set_tests(env, key, &bundle, public.as_ref(), request, reply).await
 }
 
 /// Uploads tests, and sets them as the assignment's checker. Returns warnings for the instructor.

@@ -11,7 +11,7 @@ use lectern_tui_kit::shared::{call_with_key, check_auth};
 
 use super::{Change, Env, Made, changes};
 use crate::app::program::Instructor;
-use crate::rule_change::{self, Answer, Consent, Plan, Question, RuleWrite, User};
+use crate::rule_change::{self, Consent, Plan, User};
 
 /// Sends a change to the server. If the change affects grades, asks the user to confirm it first.
 pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply<Instructor>) -> Result<Made, Failure> {
@@ -26,27 +26,9 @@ pub(super) async fn make(env: &Env, key: &str, mut change: Change, reply: &Reply
         write.set_lower(plan.lower);
         scaling = plan.scaling;
     }
-    let edited_question = if let Change::UpdateItem(update) = &change { Some(update.clone()) } else { None };
-    let mut made = Box::pin(changes::make(env, key, change, reply)).await?;
+    let made = Box::pin(changes::make(env, key, change, reply)).await?;
     if let Some(scaling) = scaling {
         call_with_key(&env.session, &format!("{key}-scale"), scaling, reply).await?;
-    }
-    if let (Some(update), Made::UpdateItem(response)) = (edited_question, &mut made)
-        && !response.old_key_quizzes.is_empty()
-    {
-        let answer =
-            check_auth(User::Screen(reply).ask(Question::regrade(&response.old_key_quizzes)).await, reply).await?;
-        let regrades = rule_change::regrades(&update, response);
-        let writes: Vec<Request> = regrades.iter().map(RuleWrite::to_request).collect();
-        if answer == Answer::Yes
-            && let Some(plan) = review(env, key, &writes, reply).await?
-        {
-            for (index, mut regrade) in regrades.into_iter().enumerate() {
-                regrade.lower = plan.lower;
-                call_with_key(&env.session, &format!("{key}-regrade{index}"), regrade, reply).await?;
-            }
-            response.old_key_quizzes.clear();
-        }
     }
     Ok(made)
 }

@@ -138,17 +138,6 @@ pub enum QuestionUse {
     Drafts,
 }
 
-/// A quiz with its attempts and per-question statistics.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct QuizResults {
-    /// The quiz itself.
-    pub quiz: v1::Quiz,
-    /// All students' attempts, without their questions.
-    pub attempts: Vec<v1::QuizAttempt>,
-    /// Statistics for each question.
-    pub statistics: v1::GetItemStatisticsResponse,
-}
-
 /// The input of an import or other bulk change, which is previewed before it is applied.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ImportFiles {
@@ -175,17 +164,6 @@ pub enum ImportFiles {
         team_set: String,
         /// The CSV file with the memberships.
         file: PathBuf,
-    },
-    /// Questions exported from Canvas or Moodle.
-    Items {
-        /// The course whose question bank receives the questions.
-        course: String,
-        /// The exported file.
-        file: PathBuf,
-        /// The topics to give to all imported questions.
-        topics: Vec<String>,
-        /// The difficulty to give to all imported questions.
-        difficulty: u32,
     },
     /// An export of Canvas or Moodle to fill in. It changes nothing on the server, but is previewed like an import.
     Like {

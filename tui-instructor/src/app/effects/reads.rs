@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use lectern_cli::courses::home;
 use lectern_client::Progress;
-use lectern_items::{Note, Question, kind_name};
 use lectern_proto::v1;
 use lectern_session::{Session, pages};
 use lectern_sis::{Excuse, Note as FileNote, Teams, read_people, read_teams};
@@ -14,10 +13,9 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::daily::{self, Agenda, Charts, Directory};
-use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work};
+use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
-use crate::assignments::builder::blueprint::Blueprint;
 use crate::autograding;
 use crate::autograding::command::RerunStatus;
 use crate::courses::folder;
@@ -36,8 +34,6 @@ use crate::people::roster::registrar;
 use crate::people::roster::registrar::{RosterImportOptions, RosterImportPlan};
 use crate::people::student;
 use crate::people::student::StudentReport;
-use crate::quizzes::bank;
-use crate::quizzes::bank::command::first_line;
 use crate::results::final_grades;
 use crate::results::final_grades::registrar_file::RegistrarFile;
 use crate::results::final_grades::{Report, registrar_file};
@@ -200,18 +196,6 @@ reads! {
     Assignment(hw: AssignmentRef) => v1::Assignment {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetAssignmentRequest { course, assignment }, reply).await?.assignment.unwrap_or_default()
-    }
-    /// An assignment with its rubric, tests or questions.
-    Blueprint(hw: AssignmentRef) => Box<Blueprint> {
-        Box::new(check_auth(Box::pin(Blueprint::load(&hw, session)).await, reply).await?)
-    }
-    /// Who was present for an assignment, and its room codes.
-    Attendance(hw: AssignmentRef) => v1::ListAttendanceResponse {
-        check_auth(crate::assignments::attendance::command::fetch(&hw, "", session).await, reply).await?
-    }
-    /// The students of a quiz, with the state of their attempts.
-    Examinees(hw: AssignmentRef) => v1::ListExamineesResponse {
-        check_auth(crate::quizzes::proctoring::command::fetch(&hw, "", session).await, reply).await?
     }
     /// A course's enrollments.
     People(course: String) => Vec<v1::Enrollment> {
@@ -398,10 +382,6 @@ reads! {
         };
         list_all(session, request, reply).await?
     }
-    /// A quiz with its attempts and per-question statistics.
-    Quiz(hw: AssignmentRef) => Box<QuizResults> {
-        Box::new(quiz(session, hw, reply).await?)
-    }
     /// One of a student's quiz attempts, including its questions.
     QuizAttempt(place: WorkRef, attempt: u32) => Box<v1::QuizAttempt> {
         let WorkRef { hw: AssignmentRef { course, assignment }, user } = place;
@@ -468,10 +448,6 @@ reads! {
     /// A preview of an import.
     Preview(files: ImportFiles) => Preview {
         preview(session, files, reply).await?
-    }
-    /// A course's late rules.
-    LateRules(course: String) => Box<crate::deadlines::late_rules::LateRules> {
-        Box::new(check_auth(crate::deadlines::late_rules::command::read(&course, session).await, reply).await?)
     }
     /// The names of a course's allowances besides late days, and what each student has left.
     Allowances(course: String) => (Vec<String>, Vec<v1::StudentAllowances>) {
@@ -550,21 +526,6 @@ async fn assignments(
     Ok(assignments)
 }
 
-async fn quiz(session: &Session, hw: AssignmentRef, reply: &Reply<Instructor>) -> Result<QuizResults, Failure> {
-    let AssignmentRef { course, assignment } = hw;
-    let request = v1::GetQuizRequest { course: course.clone(), assignment: assignment.clone() };
-    let quiz = call(session, request, reply).await?.quiz.unwrap_or_default();
-    let request = v1::GetItemStatisticsRequest { course: course.clone(), assignment: assignment.clone() };
-    let statistics = call(session, request, reply).await?;
-    let request = |page_token| v1::ListQuizAttemptsRequest {
-        course: course.clone(),
-        assignment: assignment.clone(),
-        page_size: PAGE_SIZE,
-        page_token,
-    };
-    Ok(QuizResults { quiz, statistics, attempts: list_all(session, request, reply).await? })
-}
-
 async fn assignments_to_grade(
     session: &Session,
     courses: Vec<String>,
@@ -621,19 +582,6 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
                 counts: team_counts(&answer),
                 rows: with_notes(answer.rows, &notes),
                 change: Change::ImportTeams(v1::ImportTeamsRequest { preview: false, ..request }),
-            })
-        }
-        ImportFiles::Items { course, file, topics, difficulty } => {
-            let read = bank::command::import(&course, &file, None, &topics, difficulty, session).await;
-            let imported = check_auth(read, reply).await?;
-            let count = |rows: usize| u32::try_from(rows).unwrap_or(u32::MAX);
-            let counts = vec![(count(imported.questions.len()), "added"), (count(imported.left_out()), "left out")];
-            let rows = imported.questions.iter().map(question_row).chain(imported.notes.iter().map(note_row)).collect();
-            let items = imported.questions.into_iter().map(|question| question.content).collect();
-            Ok(Preview {
-                counts,
-                rows,
-                change: Change::CreateItems(v1::CreateItemsRequest { course, items, drafted: false }),
             })
         }
         ImportFiles::Like { course, assignment, like, path } => {
@@ -723,30 +671,6 @@ fn with_notes(mut rows: Vec<v1::ImportRow>, notes: &[FileNote]) -> Vec<v1::Impor
 fn excuse_row(excuse: &Excuse) -> v1::ImportRow {
     let subject = format!("{} {}", excuse.username, excuse.slug);
     v1::ImportRow { line: excuse.line, action: v1::ImportAction::Update.into(), subject, message: "is excused".into() }
-}
-
-/// Builds the preview row for a question that would be added.
-fn question_row(question: &Question) -> v1::ImportRow {
-    let item = &question.content;
-    v1::ImportRow {
-        line: line_of(&question.location),
-        action: v1::ImportAction::Create.into(),
-        subject: kind_name(item.kind()).replace('_', " "),
-        message: first_line(&item.prompt),
-    }
-}
-
-/// Builds the preview row for a note. The note reports that the import skipped or altered a question.
-fn note_row(note: &Note) -> v1::ImportRow {
-    let action = if note.left_out > 0 { v1::ImportAction::Unspecified } else { v1::ImportAction::Update };
-    let message = if note.location.file.is_empty() { note.message.clone() } else { note.to_string() };
-    v1::ImportRow { line: line_of(&note.location), action: action.into(), message, ..Default::default() }
-}
-
-/// Returns a location's line number. Returns 0 if the import has several files, because line numbers from different
-/// files aren't comparable.
-fn line_of(location: &lectern_items::Location) -> u64 {
-    if location.file.is_empty() { location.line as u64 } else { 0 }
 }
 
 /// Builds the preview row for a change to one grade.

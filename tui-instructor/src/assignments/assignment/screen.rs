@@ -22,13 +22,10 @@ use crate::app::effects::{Change, Effect, Made, Message, Read};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::builder::{BuilderScreen, Part};
-use crate::deadlines::extensions::screen::Overrides;
-use crate::deadlines::late_rules::screen::LateRuleList;
 use crate::grading::marking::queue::QueueScreen;
 use crate::legacy::form::{FormAction, FormScreen};
 use crate::legacy::listing::screen_of;
 use crate::quizzes::bank::screen::BankScreen;
-use crate::quizzes::mastery::screen::Topics;
 use crate::quizzes::quiz::screen::QuizScreen;
 use crate::results::formulas::admissions::Admissions;
 use crate::ui::fields::{name_confirmation, reason};
@@ -215,12 +212,12 @@ impl Listing<Instructor> for Assignments {
             (ADD_QUIZ, _) => cx.push(form::create_quiz(&self.course, cx.model)),
             (MEETING, _) => crate::assignments::attendance::meeting::open(&self.course, rows.table().rows(), cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
-            (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
-            (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
+            (LATE_RULES, _) => cx.push(crate::deadlines::late_rules::screen::list(&self.course)),
+            (TOPICS, _) => cx.push(crate::quizzes::mastery::screen::list(&self.course)),
             (OVERRIDES, Some(assignment)) => {
                 // The form for a new extension finds students by name.
                 cx.run(Effect::Read(Read::Directory(self.course.clone())));
-                cx.push(screen_of(Overrides { hw: hw(assignment) }));
+                cx.push(crate::deadlines::extensions::screen::list(&hw(assignment)));
             }
             (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),

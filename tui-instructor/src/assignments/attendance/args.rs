@@ -1,10 +1,12 @@
 //! Arguments of the `attendance` subcommands.
 
+use std::str::FromStr;
+
 use clap::Subcommand;
+use lectern_session::args::{AssignmentRef, CourseArg};
 use lectern_text::format;
 
-use crate::assignments::attendance::meeting::MeetingArg;
-use crate::quizzes::proctoring::args::parse_minutes;
+use crate::quizzes::proctoring::parse_minutes;
 
 /// The `attendance` subcommands. Each meeting is an assignment, usually of the type `none`.
 #[derive(Subcommand, Debug)]
@@ -64,4 +66,19 @@ pub enum AttendanceCommand {
         #[arg(long, value_name = "NAME")]
         section: Option<String>,
     },
+}
+
+/// An assignment, or a course for its meeting of today.
+#[derive(Clone, Debug)]
+pub enum MeetingArg {
+    Assignment(AssignmentRef),
+    Today(CourseArg),
+}
+
+impl FromStr for MeetingArg {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        if text.contains('/') { text.parse().map(Self::Assignment) } else { text.parse().map(Self::Today) }
+    }
 }

@@ -1,49 +1,46 @@
 //! The `attendance` subcommands, which give students points for attending a class.
 
+use lectern_cli::courses::course;
 use lectern_cli::coursework::attendance::{format_code, note, state, summary};
 use lectern_cli::json;
 use lectern_proto::v1::{self, Presence};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
+use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
-use crate::assignments::attendance::args::AttendanceCommand;
+use super::args::{AttendanceCommand, MeetingArg};
+use super::{NO_STUDENTS, Room, describe_close, todays_meeting};
+use crate::assignments::assignment::Assignments;
+use crate::results::groups;
+use crate::ui::dates;
 
 pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
     match command {
         AttendanceCommand::Open { assignment, section, seconds, points } => {
-            let AssignmentRef { course, assignment } = assignment.create(session).await?;
-            let section = section.unwrap_or_default();
-            let request = v1::OpenRoomCodeRequest { course, assignment, section, seconds, score: points };
-            let code = session.call(request).await?.code.unwrap_or_default();
+            let room = room(assignment, section, true, session).await?;
+            let code = room.open_code(seconds, points).apply(session).await?.code.unwrap_or_default();
             session.show(code_json(&code), || {
                 format!("{}\nStudents run: lectern-student attend {}", describe_code(&code), code.code)
             })
         }
         AttendanceCommand::Close { assignment, section, absent } => {
-            let AssignmentRef { course, assignment } = assignment.name(session).await?;
-            let section = section.unwrap_or_default();
-            let done =
-                session.call(v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: absent }).await?;
+            let done = room(assignment, section, false, session).await?.close_code(absent).apply(session).await?;
             session.show(json!({"closed": done.closed, "marked_absent": done.marked_absent}), || describe_close(done))
         }
         AttendanceCommand::Mark { assignment, users, points, absent, clear, section } => {
-            let AssignmentRef { course, assignment } =
-                if clear { assignment.name(session).await? } else { assignment.create(session).await? };
+            let room = room(assignment, section, !clear, session).await?;
             let presence = match (absent, clear) {
                 (true, _) => Presence::Absent,
                 (_, true) => Presence::Unspecified,
                 _ => Presence::Present,
             };
-            let (presence, section) = (presence.into(), section.unwrap_or_default());
-            let request = v1::MarkAttendanceRequest { course, assignment, users, presence, score: points, section };
-            let rows = session.call(request).await?.rows;
+            let rows = room.mark(users, presence, points).apply(session).await?.rows;
             session.show(json::list("students", rows.iter().map(row_json).collect()), || table(&rows))
         }
         AttendanceCommand::List { assignment, section } => {
-            let list = fetch(&assignment.name(session).await?, &section.unwrap_or_default(), session).await?;
+            let list = room(assignment, section, false, session).await?.run(session).await?;
             let value = json!({
                 "students": list.rows.iter().map(row_json).collect::<Value>(),
                 "codes": list.codes.iter().map(code_json).collect::<Value>(),
@@ -56,33 +53,29 @@ pub async fn run(command: AttendanceCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches all pages of an attendance list, and sorts it by name.
-pub async fn fetch(target: &AssignmentRef, section: &str, session: &Session) -> Result<v1::ListAttendanceResponse> {
-    let (mut rows, mut page_token) = (Vec::new(), String::new());
-    loop {
-        let AssignmentRef { course, assignment } = target.clone();
-        let request =
-            v1::ListAttendanceRequest { course, assignment, section: section.into(), page_size: 500, page_token };
-        let mut page = session.call(request).await?;
-        rows.append(&mut page.rows);
-        if page.next_page_token.is_empty() {
-            rows.sort_by_cached_key(|row| row.student.as_ref().map(|student| student.name.to_lowercase()));
-            return Ok(v1::ListAttendanceResponse { rows, ..page });
-        }
-        page_token = page.next_page_token;
-    }
-}
-
-/// Reports how many room codes were ended, and how many students were marked as absent.
-pub fn describe_close(done: v1::CloseRoomCodeResponse) -> String {
-    let codes = match done.closed {
-        0 => "No room code was open.".to_owned(),
-        count => format!("Ended {}.", text::count(count, "room code", "room codes")),
+/// Returns the room that the arguments name. With `create`, today's meeting is created if it doesn't exist yet.
+async fn room(meeting: MeetingArg, section: Option<String>, create: bool, session: &Session) -> Result<Room> {
+    let section = section.unwrap_or_default();
+    let course = match meeting {
+        MeetingArg::Assignment(hw) => return Ok(Room { hw, section }),
+        MeetingArg::Today(course) => course::get(&course, session).await?,
     };
-    match done.marked_absent {
-        0 => codes,
-        count => format!("{codes} Marked {} as absent.", text::count(count, "student", "students")),
+    let all = Assignments { course: course.slug.clone() }.run(session).await?;
+    let request = todays_meeting(&course.slug, &all, &dates::zone(&course.time_zone)?, text::now_ms());
+    let hw = AssignmentRef::new(&course.slug, &request.slug);
+    if create && all.iter().all(|it| it.slug != request.slug) {
+        let settings = request.settings.clone().unwrap_or_default();
+        match session.call(request).await {
+            // A colleague in another room was faster.
+            Err(error) if error.reason() == "DUPLICATE_NAME" => {}
+            Err(error) => return Err(error),
+            Ok(_) => {
+                session.note(&format!("Created {hw}, for {}.", text::with_points(settings.points_possible)));
+                groups::command::warn_if_uncounted(&hw, &settings.group, session).await;
+            }
+        }
     }
+    Ok(Room { hw, section })
 }
 
 fn describe_code(code: &v1::RoomCode) -> String {
@@ -98,7 +91,7 @@ fn table(rows: &[v1::AttendanceRow]) -> String {
         vec![student.username, student.name, row.sections.join(", "), state(row).into(), score, note(row)]
     });
     let columns = [keep("username"), cut("name"), spare("section"), keep("state"), keep("score"), keep("")];
-    text::table(&columns, lines, "No students have this assignment.")
+    text::table(&columns, lines, NO_STUDENTS)
 }
 
 fn row_json(row: &v1::AttendanceRow) -> Value {

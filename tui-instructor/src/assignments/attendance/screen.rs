@@ -4,18 +4,17 @@
 use std::collections::BTreeSet;
 
 use lectern_cli::coursework::attendance::{format_code, note, state, summary};
-use lectern_client::WatchItem;
 use lectern_proto::v1::{self, Presence};
-use lectern_tui_kit::action::{Action, DOWN, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::program::concerns;
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::action::{Action, DOWN, Scope};
+use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -23,14 +22,12 @@ use ratatui::text::Line;
 use super::keys::{
     ABSENT, ADD_GUEST, ATTENDANCE_SCOPE, PRESENT, REST_ABSENT, REST_PRESENT, ROOM_CODE, SHOW_CODE, UNMARK,
 };
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::attendance::command::describe_close;
-use crate::legacy::form::FormScreen;
-use crate::legacy::section_filter::{next_name, with_section};
+use super::{MarkPresent, NO_STUDENTS, Room, describe_close};
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::ui::form::FormScreen;
 use crate::ui::keys::SECTION_FILTER;
 use crate::ui::labels;
+use crate::ui::section_filter::{next_name, with_section};
 
 /// The digits 0 to 9 in a font of 3 by 5 pixels. Each row's three bits are its pixels.
 const DIGITS: [[u8; 5]; 10] = [
@@ -46,35 +43,35 @@ const DIGITS: [[u8; 5]; 10] = [
     [7, 5, 7, 1, 7],
 ];
 
-/// The server takes this many students in one request.
-const MAX_MARKED_AT_ONCE: usize = 500;
-
 /// The screen for taking attendance.
 ///
 /// If the list is filtered to one section, new check-in codes are created for that section. A student from another
 /// section who is added to the list is recorded as a guest of the shown section.
 pub struct AttendanceScreen {
     hw: AssignmentRef,
-    list: List<v1::AttendanceRow, v1::ListAttendanceResponse>,
+    list: LiveTable<Room, v1::AttendanceRow>,
     section: Option<String>,
     /// Whether the screen shows only the check-in code, for a projector, instead of the list of students.
     showing_code: bool,
     /// The attendance marks that are being saved. Several can be in flight, so that the user can mark the next student
     /// without waiting.
-    marks: Vec<ConfirmedChange<Change>>,
+    marks: Vec<Ticket<()>>,
     /// The usernames that were marked on this screen. The list shows a mark only once it has been read again.
     marked_here: BTreeSet<String>,
-    /// The open question whether to mark everyone else as present.
-    rest_present: Option<RequestId>,
-    room_change: ConfirmedChange<Change>,
+    new_code: Ticket<()>,
+    rest_present: Ticket<()>,
+    rest_absent: Ticket<()>,
 }
 
 impl AttendanceScreen {
     /// Creates the screen for an assignment.
     pub fn new(hw: AssignmentRef) -> Self {
         let username = |it: &v1::AttendanceRow| labels::username(it.student.as_ref());
-        let table = Table::new(columns(), username, "No students have this assignment.").extra_filter_text(username);
-        let list = List::with_rows(table, "the students", |all: &v1::ListAttendanceResponse| all.rows.clone());
+        let table = Table::new(columns(), username, NO_STUDENTS).extra_filter_text(username);
+        let list =
+            LiveTable::with_rows(Room { hw: hw.clone(), section: String::new() }, table, "the students", |all| {
+                all.rows.clone()
+            });
         Self {
             hw,
             list,
@@ -82,17 +79,14 @@ impl AttendanceScreen {
             showing_code: false,
             marks: Vec::new(),
             marked_here: BTreeSet::new(),
-            rest_present: None,
-            room_change: ConfirmedChange::default(),
+            rest_present: Ticket::default(),
+            new_code: Ticket::default(),
+            rest_absent: Ticket::default(),
         }
     }
 
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::Attendance(self.hw.clone())));
-    }
-
     /// Returns the selected section's students, including guests from other sections. Ignores the text filter.
-    fn room(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
+    fn students(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
         self.list.table().rows().iter().filter(|row| self.section.as_ref().is_none_or(|name| is_in(row, name)))
     }
 
@@ -108,22 +102,17 @@ impl AttendanceScreen {
         let members = self.list.table().rows().iter().filter(|row| row.guest_in.is_empty());
         self.section = next_name(members.flat_map(|row| &row.sections), self.section.as_ref());
         let restriction = |name: String| -> Restriction<v1::AttendanceRow> { Box::new(move |row| is_in(row, &name)) };
-        self.list.restrict(self.section.clone().map(restriction));
+        self.list.table_mut().restrict(self.section.clone().map(restriction));
     }
 
-    fn mark_request(&self, presence: Presence) -> v1::MarkAttendanceRequest {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let section = self.section.clone().unwrap_or_default();
-        v1::MarkAttendanceRequest { course, assignment, section, presence: presence.into(), ..Default::default() }
+    fn room(&self) -> Room {
+        Room { hw: self.hw.clone(), section: self.section.clone().unwrap_or_default() }
     }
 
     fn mark(&mut self, presence: Presence, cx: &mut Cx<'_>) {
         let Some(row) = self.list.selected() else { return };
         let username = labels::username(row.student.as_ref());
-        let users = vec![username.clone()];
-        let mut change = ConfirmedChange::default();
-        change.send(Change::MarkAttendance(v1::MarkAttendanceRequest { users, ..self.mark_request(presence) }), cx);
-        self.marks.push(change);
+        self.marks.push(cx.start(Job::save(self.room().mark(vec![username.clone()], presence, None))));
         if presence == Presence::Unspecified {
             self.marked_here.remove(&username);
         } else {
@@ -133,38 +122,26 @@ impl AttendanceScreen {
     }
 
     fn guest_form(&self) -> FormScreen {
-        let request = self.mark_request(Presence::Present);
+        let room = self.room();
         let fields = [Field::text("user", "Username").required(), Field::points("points", "Points").hint("empty: all")];
         FormScreen::new("Check in a student", "this", Form::new(fields), move |form| {
-            let (users, score) = (vec![form.text("user")], form.points("points"));
-            Ok(Change::MarkAttendance(v1::MarkAttendanceRequest { users, score, ..request.clone() }).into())
+            Ok(Job::save(room.clone().mark(vec![form.text("user")], Presence::Present, form.points("points"))))
         })
     }
 
     fn unmarked(&self) -> impl Iterator<Item = &v1::AttendanceRow> {
         let is_marked_here =
             |row: &v1::AttendanceRow| self.marked_here.contains(&labels::username(row.student.as_ref()));
-        self.room().filter(move |row| state(row).is_empty() && !row.away && !is_marked_here(row))
+        self.students().filter(move |row| state(row).is_empty() && !row.away && !is_marked_here(row))
     }
 
-    fn confirm_rest_present(&mut self, cx: &mut Cx<'_>) {
+    fn confirm_rest_present(&self, cx: &mut Cx<'_>) {
         let question = Confirm {
             question: format!("Mark {} as present?", text::count(self.unmarked().count() as u64, "student")),
             consequence: "Students who already have a mark keep it.".into(),
             yes: "mark present".into(),
         };
-        self.rest_present = Some(cx.confirm(question));
-    }
-
-    /// Chooses the students only now, because a colleague may have marked some while the question was open.
-    fn mark_rest_present(&mut self, cx: &mut Cx<'_>) {
-        let users: Vec<String> = self.unmarked().map(|row| labels::username(row.student.as_ref())).collect();
-        let mark = |some: &[String]| {
-            let request = self.mark_request(Presence::Present);
-            Change::MarkAttendance(v1::MarkAttendanceRequest { users: some.to_vec(), ..request })
-        };
-        let change = Change::Several(users.chunks(MAX_MARKED_AT_ONCE).map(mark).collect());
-        self.room_change.send(change, cx);
+        cx.confirm(question);
     }
 
     fn confirm_rest_absent(&mut self, cx: &mut Cx<'_>) {
@@ -175,10 +152,12 @@ impl AttendanceScreen {
             consequence: format!("The room code ends. Up to {} get 0 points.", text::count(own as u64, "student")),
             yes: "mark absent".into(),
         };
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        let section = self.section.clone().unwrap_or_default();
-        let request = v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: true };
-        self.room_change.ask(question, Change::CloseRoomCode(request), cx);
+        let job = Job::change(self.room().close_code(true), |done, cx| cx.toast(Tone::Good, describe_close(done)));
+        self.rest_absent = cx.start(job.confirm(question));
+    }
+
+    fn is_changing_room(&self) -> bool {
+        [&self.new_code, &self.rest_present, &self.rest_absent].into_iter().any(Ticket::is_running)
     }
 
     /// Returns the lines to show on a projector: the check-in code, how to enter it, and how many students are present.
@@ -194,7 +173,7 @@ impl AttendanceScreen {
             lines.extend((0..5).map(|row| Line::raw(large_digits(&format_code(&code.code), row, ctx.glyphs.full))));
             lines.push(Line::default());
         }
-        let present = self.room().filter(|row| row.presence() == Presence::Present).count();
+        let present = self.students().filter(|row| row.presence() == Presence::Present).count();
         lines.extend([
             Line::styled(format!("  lectern-student attend {}", code.code), ctx.theme.title),
             Line::raw("  or press H on your home screen"),
@@ -242,7 +221,7 @@ impl Screen<Instructor> for AttendanceScreen {
             ROOM_CODE | REST_ABSENT | REST_PRESENT if self.list.value().is_none() => {
                 Some("The list is not loaded yet.".into())
             }
-            ROOM_CODE | REST_ABSENT | REST_PRESENT if self.room_change.is_under_way() => {
+            ROOM_CODE | REST_ABSENT | REST_PRESENT if self.is_changing_room() => {
                 Some("The last change is still being saved.".into())
             }
             REST_PRESENT if self.unmarked().next().is_none() => Some("Everyone has a mark.".into()),
@@ -250,12 +229,16 @@ impl Screen<Instructor> for AttendanceScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.list.live().reload();
+    }
+
+    fn saved(&mut self) {
+        self.list.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -264,17 +247,11 @@ impl Screen<Instructor> for AttendanceScreen {
             ABSENT => self.mark(Presence::Absent, cx),
             UNMARK => self.mark(Presence::Unspecified, cx),
             ADD_GUEST => cx.push(self.guest_form()),
-            ROOM_CODE => {
-                let AssignmentRef { course, assignment } = self.hw.clone();
-                let section = self.section.clone().unwrap_or_default();
-                let request = v1::OpenRoomCodeRequest { course, assignment, section, ..Default::default() };
-                self.room_change.send(Change::OpenRoomCode(request), cx);
-            }
+            ROOM_CODE => self.new_code = cx.start(Job::save(self.room().open_code(0, None))),
             SHOW_CODE => self.showing_code = !self.showing_code,
             REST_ABSENT => self.confirm_rest_absent(cx),
             REST_PRESENT => self.confirm_rest_present(cx),
             SECTION_FILTER => self.select_next_section(),
-            REFRESH => self.load(cx),
             _ => return !self.showing_code && self.list.act(action),
         }
         true
@@ -288,49 +265,20 @@ impl Screen<Instructor> for AttendanceScreen {
         if self.showing_code { None } else { Some(&mut self.list) }
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Attendance(result) => {
-                self.list.finish(request, result);
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Changed(result) => {
-                for mark in &mut self.marks {
-                    mark.finish(request, result.clone(), cx);
-                }
-                self.marks.retain(ConfirmedChange::is_under_way);
-                match self.room_change.finish(request, result.map(|made| *made), cx) {
-                    Some(Made::OpenRoomCode(_)) => self.showing_code = true,
-                    Some(Made::CloseRoomCode(done)) => {
-                        self.showing_code = false;
-                        cx.toast(Tone::Good, describe_close(done));
-                    }
-                    Some(made @ Made::Several(_)) => {
-                        crate::assignments::assignment::batch::report(&made, "Marked as present.", cx)
-                    }
-                    _ => {}
-                }
-                self.load(cx);
-            }
-            _ => {}
+    fn answered(&mut self, _cx: &mut Cx<'_>) {
+        self.marks.retain(Ticket::is_running);
+        if self.new_code.take() == Some(Ok(())) {
+            self.showing_code = true;
+        }
+        if self.rest_absent.take() == Some(Ok(())) {
+            self.showing_code = false;
         }
     }
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        if self.rest_present.take_if(|asked| *asked == request).is_some() {
-            self.mark_rest_present(cx);
-        } else {
-            self.room_change.confirmed(request, cx);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, Grade, Grading};
-        if concerns(change, cx.model.course_id(&self.hw.course), &[Assignment, Enrollment, Grade, Grading]) {
-            self.load(cx);
-        }
+    /// Marks the rest as present. They are chosen only now, because a colleague may have marked some meanwhile.
+    fn confirmed(&mut self, _request: RequestId, cx: &mut Cx<'_>) {
+        let users = self.unmarked().map(|row| labels::username(row.student.as_ref())).collect();
+        self.rest_present = cx.start(Job::save(MarkPresent { room: self.room(), users }).saying("Marked as present."));
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
@@ -344,7 +292,7 @@ impl Screen<Instructor> for AttendanceScreen {
         if self.showing_code {
             return canvas.lines(inner, self.code_lines(ctx));
         }
-        let mut facts: Vec<String> = self.list.value().map(|_| summary(self.room())).into_iter().collect();
+        let mut facts: Vec<String> = self.list.value().map(|_| summary(self.students())).into_iter().collect();
         facts.extend(self.code(ctx.now_ms).map(|code| format!("code {}", format_code(&code.code))));
         facts.extend((!self.marks.is_empty()).then(|| "saving".to_owned()));
         let below = canvas.header(inner, ctx.facts(facts, inner.width));

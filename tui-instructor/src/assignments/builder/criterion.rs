@@ -3,16 +3,14 @@
 use lectern_cli::grading::rubric::to_markdown;
 use lectern_proto::v1::{self, Scoring};
 use lectern_text::format::points;
-use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::markdown;
 
-use super::blueprint::Blueprint;
-use super::slots::{Slots, text_field};
-use crate::app::effects::Made;
-use crate::grading::rubrics::command::describe_rubric_change;
-use crate::legacy::form::{FieldError, FormScreen};
+use crate::assignments::blueprint::Blueprint;
+use crate::grading::rubrics;
 use crate::ui::fields::{Choice, choice, chosen, toggle};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::slots::{Slots, text_field};
 
 const SCORINGS: [Choice<Scoring>; 3] =
     [("one", "pick one", Scoring::One), ("add", "add up", Scoring::Add), ("deduct", "deduct", Scoring::Deduct)];
@@ -38,7 +36,7 @@ pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
                     message: format!("The level \"{}\" gives more than this.", level.title),
                 });
             }
-            let change = blueprint.change_rubric(|criteria| {
+            let request = blueprint.change_rubric(|criteria| {
                 if let Some(at) = index {
                     criteria[at] = criterion;
                 } else {
@@ -46,18 +44,13 @@ pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
                     criteria.push(criterion);
                 }
             });
-            Ok(change.into())
+            Ok(rubrics::screen::save(request))
         },
     )
     .note("The assignment's points are the sum of its criteria.")
     .preview(move |form, width, ctx| {
         let rubric = v1::Rubric { criteria: vec![read(form, &shown)], ..Default::default() };
         if form.text("title").is_empty() { Vec::new() } else { markdown::lines(&to_markdown(&rubric), width, ctx) }
-    })
-    .on_success(|made, cx| {
-        if let Made::SetRubric(set) = made {
-            cx.toast(Tone::Good, describe_rubric_change(set));
-        }
     })
 }
 

@@ -5,13 +5,13 @@ use lectern_text::with_points;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 
-use super::blueprint::Blueprint;
 use super::{criterion, quiz, test_form};
-use crate::app::effects::{Change, Message, Read};
-use crate::app::model::Model;
+use crate::app::Job;
 use crate::assignments::assignment;
-use crate::legacy::form::FormScreen;
-use crate::quizzes::bank::command::first_line;
+use crate::assignments::blueprint::{Blueprint, IoTest, Load};
+use crate::rule_change::Reviewed;
+use crate::ui::form::FormScreen;
+use crate::ui::labels::first_line;
 
 /// A row of the builder. It names its subject by key, because colleagues may reorder the lists meanwhile.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,7 +60,7 @@ pub fn parts(blueprint: &Blueprint) -> Vec<Part> {
 /// Says what the tests' scores do, if there are tests.
 pub fn effect_of_tests(blueprint: &Blueprint) -> Option<String> {
     let total = blueprint.checker.as_ref()?.total;
-    let sum: i64 = blueprint.io_tests().iter().map(super::io_tests::IoTest::points).sum();
+    let sum: i64 = blueprint.io_tests().iter().map(IoTest::points).sum();
     let settings = blueprint.checker_settings();
     let criteria = &blueprint.rubric.criteria;
     let filled = criteria.iter().filter(|it| settings.criteria.iter().any(|filled| filled.criterion == it.key));
@@ -142,12 +142,10 @@ impl Part {
         (label, String::new())
     }
 
-    /// Builds the part's form. After a conflict, the form is built again from what a colleague saved.
-    pub(super) fn form(&self, blueprint: &Blueprint, model: &Model) -> Option<FormScreen> {
+    /// Builds the part's form, if the builder has its own. After a conflict, the form is built again from what a colleague saved.
+    pub(super) fn form(&self, blueprint: &Blueprint) -> Option<FormScreen> {
         let index = self.index(blueprint);
         let form = match self {
-            Self::Task => return Some(assignment::form::edit(&blueprint.assignment, model)),
-            Self::Dates => return Some(assignment::form::edit_dates(&blueprint.assignment, model)),
             Self::Criterion(_) => criterion::form(blueprint, Some(index?)),
             Self::NewCriterion => criterion::form(blueprint, None),
             Self::Test(_) => test_form::form(blueprint, Some(index?)),
@@ -157,17 +155,14 @@ impl Part {
             Self::Pool(..) => quiz::pool(blueprint, Some(index?)),
             Self::NewPool => quiz::pool(blueprint, None),
             Self::Rules => quiz::rules(blueprint),
-            Self::NewTest | Self::TestFiles | Self::FromBank => return None,
+            Self::Task | Self::Dates | Self::NewTest | Self::TestFiles | Self::FromBank => return None,
         };
         let part = self.clone();
-        Some(form.on_conflict(Read::Blueprint(blueprint.hw()), move |message, _, model| {
-            let Message::Blueprint(Ok(latest)) = message else { return None };
-            part.form(latest, model)
-        }))
+        Some(form.on_conflict(Load(blueprint.hw()), move |latest, _, _| part.form(&latest)))
     }
 
-    /// Returns the change that swaps the part with the one at `to`, or that deletes it if `to` is `None`.
-    pub(super) fn relocate(&self, to: Option<usize>, blueprint: &Blueprint) -> Option<Change> {
+    /// Returns the job that swaps the part with the one at `to`, or that deletes it if `to` is `None`.
+    pub(super) fn relocate(&self, to: Option<usize>, blueprint: &Blueprint) -> Option<Job> {
         fn apply<T>(list: &mut Vec<T>, from: usize, to: Option<usize>) {
             match to {
                 Some(to) => list.swap(from, to),
@@ -176,9 +171,9 @@ impl Part {
         }
         let from = self.index(blueprint)?;
         Some(match self {
-            Self::Criterion(_) => blueprint.change_rubric(|criteria| apply(criteria, from, to)),
-            Self::Test(_) => blueprint.change_tests(|tests| apply(tests, from, to)),
-            _ => blueprint.change_quiz(|settings| apply(&mut settings.entries, from, to)),
+            Self::Criterion(_) => Job::save(Reviewed(blueprint.change_rubric(|criteria| apply(criteria, from, to)))),
+            Self::Test(_) => Job::save(blueprint.change_tests(|tests| apply(tests, from, to))),
+            _ => Job::save(blueprint.change_quiz(|settings| apply(&mut settings.entries, from, to))),
         })
     }
 }

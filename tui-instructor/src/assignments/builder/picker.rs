@@ -1,31 +1,33 @@
 //! The list for adding questions from the bank to a quiz.
 
 use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::Table;
 
-use super::blueprint::Blueprint;
 use super::keys::PICK_QUESTIONS_SCOPE;
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::model::AssignmentRef;
-use crate::app::program::Cx;
-use crate::legacy::listing::{Listing, Rows};
+use crate::app::{Cx, Instructor, Job, Rows};
+use crate::assignments::blueprint::Load;
 use crate::quizzes::bank;
 use crate::ui::keys::SELECT_ROW;
 use crate::ui::labels;
 
-/// The questions that a quiz doesn't have yet.
-pub struct QuestionPicker(pub AssignmentRef);
+/// Returns the screen that lists the questions that a quiz doesn't have yet.
+pub fn list(hw: &AssignmentRef) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { hw: hw.clone() })
+}
 
-impl Listing for QuestionPicker {
+struct List {
+    hw: AssignmentRef,
+}
+
+impl Listing<Instructor> for List {
     type Row = v1::Item;
-    type Value = Blueprint;
-
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Quiz];
+    type Query = Load;
 
     fn scope(&self) -> &'static Scope {
         &PICK_QUESTIONS_SCOPE
@@ -37,7 +39,7 @@ impl Listing for QuestionPicker {
             |it: &v1::Item| it.number.to_string(),
             "The question bank has no other questions.",
         );
-        List::with_rows(table, "the question bank", |quiz: &Blueprint| {
+        LiveTable::with_rows(Load(self.hw.clone()), table, "the question bank", |quiz| {
             quiz.bank
                 .iter()
                 .filter(|item| quiz.entries().iter().all(|entry| entry.item != item.number))
@@ -54,37 +56,23 @@ impl Listing for QuestionPicker {
         labels::with_selected("Space selects, enter adds to the quiz", rows.table().marked().len())
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.0.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Blueprint(self.0.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Blueprint, Failure>> {
-        if let Message::Blueprint(result) = message { Some(result.map(|it| *it)) } else { None }
-    }
-
-    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
-        let quiz = rows.value().filter(|_| *action == OPEN)?;
-        let items = rows.table().targets();
-        let question = format!("Add {} to {}?", text::count(items.len() as u64, "question"), self.0.assignment);
-        let entries = items.iter().map(|item| v1::QuizEntry { item: item.number, ..Default::default() });
-        Some((
-            Confirm { question, consequence: String::new(), yes: "add".into() },
-            quiz.change_quiz(|settings| settings.entries.extend(entries)),
-        ))
-    }
-
-    fn change_applied(&self, _made: Made, cx: &mut Cx<'_>) {
-        cx.pop();
-    }
-
-    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, _cx: &mut Cx<'_>) -> bool {
-        if *action == SELECT_ROW {
-            rows.table_mut().toggle_mark();
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.value()) {
+            (SELECT_ROW, _) => rows.table_mut().toggle_mark(),
+            (OPEN, Some(quiz)) => {
+                let items = rows.table().targets();
+                let question =
+                    format!("Add {} to {}?", text::count(items.len() as u64, "question"), self.hw.assignment);
+                let question = Confirm { question, consequence: String::new(), yes: "add".into() };
+                let entries = items.iter().map(|item| v1::QuizEntry { item: item.number, ..Default::default() });
+                cx.start(
+                    Job::save(quiz.change_quiz(|settings| settings.entries.extend(entries)))
+                        .confirm(question)
+                        .closing(),
+                );
+            }
+            _ => return false,
         }
-        *action == SELECT_ROW
+        true
     }
 }

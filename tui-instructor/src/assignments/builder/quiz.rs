@@ -2,39 +2,32 @@
 
 use lectern_items::{format_span, parse_span};
 use lectern_proto::v1::{self, KeepScore, ResultsWhen};
-use lectern_session::Session;
+use lectern_session::Change;
+use lectern_session::args::AssignmentRef;
 use lectern_text::format::points;
-use lectern_tui_kit::program::Reply;
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{call_with_key, check_auth};
+use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::blueprint::Blueprint;
-use super::question;
-use crate::app::effects::{Change, Made};
-use crate::app::model::AssignmentRef;
-use crate::app::program::Instructor;
-use crate::assignments::assignment::batch;
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::quizzes::quiz::command::set_request;
-use crate::quizzes::quiz::form::RESULTS_WHEN;
+use super::{AddQuestion, SaveQuestion};
+use crate::app::Job;
+use crate::assignments::blueprint::Blueprint;
+use crate::quizzes::bank::Update;
+use crate::quizzes::bank::form::{blank, question};
 use crate::ui::fields::{Choice, check_number, choice, chosen, number, split_names, toggle};
+use crate::ui::form::{FieldError, FormScreen};
+
+/// The choices for when students see their scores or the right answers.
+pub(super) const RESULTS_WHEN: [Choice<ResultsWhen>; 3] = [
+    ("attempt", "after each attempt", ResultsWhen::AfterAttempt),
+    ("close", "when it closes", ResultsWhen::AfterClose),
+    ("never", "never", ResultsWhen::Never),
+];
 
 const KEEP: [Choice<KeepScore>; 3] = [
     ("highest", "highest", KeepScore::Highest),
     ("latest", "latest", KeepScore::Latest),
     ("average", "average", KeepScore::Average),
 ];
-
-/// Returns a quiz's settings. The server stores none before the first question, so such a quiz gets the defaults.
-pub fn settings_of(quiz: &v1::Quiz) -> v1::QuizSettings {
-    quiz.settings.clone().filter(|_| quiz.revision > 0).unwrap_or_else(|| v1::QuizSettings {
-        scores: ResultsWhen::AfterAttempt.into(),
-        answers: ResultsWhen::AfterClose.into(),
-        shuffle_options: true,
-        ..Default::default()
-    })
-}
 
 /// Builds the form for the time limit, the shuffling and what students see afterwards.
 pub fn rules(blueprint: &Blueprint) -> FormScreen {
@@ -65,9 +58,8 @@ pub fn rules(blueprint: &Blueprint) -> FormScreen {
             settings.exam = form.toggle("exam");
             settings.access_code = form.text("code");
         });
-        Ok(change.into())
+        Ok(Job::save(change).saying("Rules saved."))
     })
-    .on_success(|made, cx| batch::report(made, "Rules saved.", cx))
 }
 
 /// Builds the form for the random questions at `index`, or for new ones.
@@ -88,30 +80,31 @@ pub fn pool(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
     ]);
     let blueprint = blueprint.clone();
     FormScreen::new("Random questions", "this", form, move |form| {
-        let items = split_names(&form.text("items")).iter().map(|item| item.parse()).collect::<Result<Vec<u32>, _>>();
-        let items = items.map_err(|_| FieldError { field: "items", message: "Type numbers, such as 3 1 7.".into() })?;
         let pool = v1::ItemPool {
             draw: number(form, "draw"),
             topic: form.text("topic"),
             difficulty: number(form, "difficulty"),
-            items,
+            items: question_numbers(form)?,
         };
         let entry = v1::QuizEntry { item: 0, pool: Some(pool), points: form.points("points").unwrap_or(0) };
-        Ok(blueprint
-            .change_quiz(|settings| match index {
-                Some(at) => settings.entries[at] = entry,
-                None => settings.entries.push(entry),
-            })
-            .into())
+        let change = blueprint.change_quiz(|settings| match index {
+            Some(at) => settings.entries[at] = entry,
+            None => settings.entries.push(entry),
+        });
+        Ok(Job::save(change).saying("Saved."))
     })
     .note("Each attempt draws its own questions from the question bank.")
-    .on_success(|made, cx| batch::report(made, "Saved.", cx))
+}
+
+/// Reads the numbers in the field `items`.
+pub(super) fn question_numbers(form: &Form) -> Result<Vec<u32>, FieldError> {
+    let numbers = split_names(&form.text("items")).iter().map(|item| item.parse()).collect::<Result<_, _>>();
+    numbers.map_err(|_| FieldError { field: "items", message: "Type numbers, such as 3 1 7.".into() })
 }
 
 /// Builds the form that writes a question and adds it to the quiz.
 pub fn new_question(hw: AssignmentRef) -> FormScreen {
-    question::form(question::blank(), move |content| Change::AddQuestion(hw.clone(), content))
-        .on_success(|made, cx| batch::report(made, "Question added.", cx))
+    question(blank(), move |content| save(AddQuestion { hw: hw.clone(), content }, "Question added."))
 }
 
 /// Builds the form for the question at `index`. Its points belong to this quiz, and the rest to the question bank.
@@ -120,43 +113,22 @@ pub fn edit_question(blueprint: &Blueprint, index: usize) -> Option<FormScreen> 
     let item = blueprint.item(entry.item)?.clone();
     let stored = item.content.clone()?;
     let blueprint = blueprint.clone();
-    let form = question::form(v1::ItemContent { points: entry.points, ..stored.clone() }, move |content| {
+    let form = question(v1::ItemContent { points: entry.points, ..stored.clone() }, move |content| {
         let points = content.points;
         // In a quiz, 0 points mean "as in the bank", so only the bank can hold a 0.
         let content = v1::ItemContent { points: if points == 0 { 0 } else { stored.points }, ..content };
-        let text = (content != stored).then(|| question::update(&blueprint.hw().course, &item, content));
+        let text = (content != stored).then(|| Update::new(&blueprint.hw().course, &item, content));
         let worth =
             (points != entry.points).then(|| blueprint.change_quiz(|settings| settings.entries[index].points = points));
-        Change::Several(text.into_iter().chain(worth).collect())
+        save(SaveQuestion { content: text, points: worth }, "Question saved.")
     });
-    Some(
-        form.note("Other quizzes with this question change too, but keep their points.")
-            .on_success(|made, cx| batch::report(made, "Question saved.", cx)),
-    )
+    Some(form.note("Other quizzes with this question change too, but keep their points."))
 }
 
-/// Adds a question to the bank, and then to the end of the quiz. A retry with the same key adds nothing twice.
-pub async fn add_question(
-    hw: &AssignmentRef,
-    content: v1::ItemContent,
-    key: &str,
-    session: &Session,
-    reply: &Reply<Instructor>,
-) -> Result<Made, Failure> {
-    let request = v1::CreateItemsRequest { course: hw.course.clone(), items: vec![content], drafted: false };
-    let item = call_with_key(session, key, request, reply).await?.first_number;
-    let quiz = check_auth(lectern_cli::quizzes::quiz::get(hw, session).await, reply).await?.quiz.unwrap_or_default();
-    let mut settings = settings_of(&quiz);
-    if settings.entries.iter().any(|entry| entry.item == item) {
-        return Ok(Made::Several(None));
-    }
-    settings.entries.push(v1::QuizEntry { item, ..Default::default() });
-    match check_auth(session.call(set_request(hw, settings, quiz.revision, String::new())).await, reply).await {
-        Ok(_) => Ok(Made::Several(None)),
-        Err(failure) if failure.transient => Err(failure),
-        Err(failure) => Ok(Made::Several(Some(format!(
-            "Question {item} is in the bank, but not in the quiz: {}",
-            failure.sentence()
-        )))),
-    }
+/// Returns the job for a change whose output is its problem, if it was only half done.
+fn save(change: impl Change<Output = Option<String>>, done: &'static str) -> Job {
+    Job::change(change, move |problem, cx| match problem {
+        Some(problem) => cx.toast(Tone::Bad, problem),
+        None => cx.toast(Tone::Good, done),
+    })
 }

@@ -1,13 +1,10 @@
 //! The builder's screen: the outline of an assignment beside the student's view.
 
 use crossterm::event::MouseEvent;
-use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen};
 use lectern_tui_kit::widgets::cursor::Cursor;
@@ -17,18 +14,17 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 
-use super::blueprint::Blueprint;
 use super::keys::{BUILDER_SCOPE, MOVE_DOWN, MOVE_UP, REHEARSE};
 use super::outline::{self, Part};
-use super::picker::QuestionPicker;
-use crate::app::effects::{Change, Effect, Message, Read};
-use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment::batch;
+use super::picker;
+use crate::app::{Cx, Instructor, Job, Model};
+use crate::assignments::blueprint::{Blueprint, Load};
 use crate::assignments::rehearsal::page;
 use crate::assignments::{assignment, rehearsal};
 use crate::autograding::screen::CheckerScreen;
-use crate::legacy::listing::screen_of;
+use crate::quizzes::bank;
+use crate::results::policy;
+use crate::rule_change::Reviewed;
 use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH};
 
 /// The width of the pointer and the section's name.
@@ -37,28 +33,24 @@ const SECTION_WIDTH: usize = 12;
 /// Builds one assignment or quiz.
 pub struct BuilderScreen {
     hw: AssignmentRef,
-    blueprint: LiveQuery<Blueprint>,
+    blueprint: Live<Load>,
     parts: Vec<Part>,
     cursor: Cursor,
     /// The part to select once the assignment has loaded.
     start: Part,
-    change: ConfirmedChange<Change>,
+    change: Ticket<()>,
 }
 
 impl BuilderScreen {
     pub fn new(hw: AssignmentRef, start: Part) -> Self {
         Self {
+            blueprint: Live::new(Load(hw.clone())),
             hw,
-            blueprint: LiveQuery::default(),
             parts: Vec::new(),
             cursor: Cursor::default(),
             start,
-            change: ConfirmedChange::default(),
+            change: Ticket::default(),
         }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.blueprint.load(cx, Effect::Read(Read::Blueprint(self.hw.clone())));
     }
 
     fn selected(&self) -> &Part {
@@ -66,10 +58,12 @@ impl BuilderScreen {
     }
 
     fn open(&self, part: &Part, blueprint: &Blueprint, cx: &mut Cx<'_>) {
-        match part.form(blueprint, cx.model) {
-            Some(form) => cx.push(form),
-            None if blueprint.quiz.is_some() => cx.push(screen_of(QuestionPicker(self.hw.clone()))),
-            None => cx.push(CheckerScreen::new(self.hw.clone())),
+        match (part, part.form(blueprint)) {
+            (_, Some(form)) => cx.push(form),
+            (Part::Task, _) => cx.push(assignment::form::edit(&blueprint.assignment, cx.model)),
+            (Part::Dates, _) => cx.push(assignment::form::edit_dates(&blueprint.assignment, cx.model)),
+            _ if blueprint.quiz.is_some() => cx.push(picker::list(&self.hw)),
+            _ => cx.push(CheckerScreen::new(self.hw.clone())),
         }
     }
 
@@ -80,7 +74,7 @@ impl BuilderScreen {
         self.parts.get(row)?.index(blueprint)
     }
 
-    fn deletion(&self, blueprint: &Blueprint) -> Option<(Confirm, Change)> {
+    fn deletion(&self, blueprint: &Blueprint) -> Option<Job> {
         let part = self.selected();
         let consequence = match part {
             Part::Criterion(_) => "Its scores no longer count.",
@@ -88,10 +82,14 @@ impl BuilderScreen {
             _ => "Questions stay in the question bank.",
         };
         let question = format!("Delete \"{}\" from {}?", text::clean(&part.summary(blueprint)?.0), self.hw.assignment);
-        Some((
-            Confirm { question, consequence: consequence.into(), yes: "delete".into() },
-            part.relocate(None, blueprint)?,
-        ))
+        let question = Confirm { question, consequence: consequence.into(), yes: "delete".into() };
+        Some(part.relocate(None, blueprint)?.confirm(question))
+    }
+
+    fn save(&mut self, job: Option<Job>, cx: &mut Cx<'_>) {
+        if let Some(job) = job {
+            self.change = cx.start(job.saying("Saved."));
+        }
     }
 
     fn view_outline(&self, blueprint: &Blueprint, area: Rect, canvas: &mut Canvas<'_>) {
@@ -145,7 +143,7 @@ impl BuilderScreen {
             }
             (Part::Question(number), Some(at)) => {
                 let content = blueprint.content(*number).cloned().unwrap_or_default();
-                page::question(&v1::ItemContent { points: blueprint.entries()[at].points, ..content }, width, ctx)
+                bank::form::preview(&v1::ItemContent { points: blueprint.entries()[at].points, ..content }, width, ctx)
             }
             (Part::Criterion(_), Some(at)) => {
                 let rest = v1::Rubric { criteria: blueprint.rubric.criteria[at..].to_vec(), ..Default::default() };
@@ -173,7 +171,7 @@ impl Screen<Instructor> for BuilderScreen {
         let Some(blueprint) = self.blueprint.value() else { return Some("The assignment is not loaded yet.".into()) };
         let is_empty_quiz = blueprint.quiz.is_some() && blueprint.entries().is_empty();
         let reason = match (*action, self.selected()) {
-            _ if self.change.is_under_way() => "The last change is still being saved.",
+            _ if self.change.is_running() => "The last change is still being saved.",
             (REHEARSE, _) if is_empty_quiz => "Add a question first.",
             (PUBLISH, _) if is_empty_quiz && !assignment::screen::is_published(&blueprint.assignment) => {
                 "Add a question first."
@@ -190,18 +188,20 @@ impl Screen<Instructor> for BuilderScreen {
         Some(reason.into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
-        cx.run(Effect::Read(Read::Policy(self.hw.course.clone())));
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.blueprint]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn opened(&mut self, cx: &mut Cx<'_>) {
+        policy::load(&self.hw.course, cx);
+    }
+
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.blueprint.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.blueprint.value()) {
-            (REFRESH, _) => self.load(cx),
             (OPEN | EDIT, Some(blueprint)) => self.open(self.selected(), blueprint, cx),
             (ADD, Some(blueprint)) => {
                 let part = match self.selected() {
@@ -211,22 +211,12 @@ impl Screen<Instructor> for BuilderScreen {
                 };
                 self.open(&part, blueprint, cx);
             }
-            (DELETE, Some(blueprint)) => {
-                if let Some((question, change)) = self.deletion(blueprint) {
-                    self.change.ask(question, change, cx);
-                }
-            }
+            (DELETE, Some(blueprint)) => self.save(self.deletion(blueprint), cx),
             (MOVE_UP | MOVE_DOWN, Some(blueprint)) => {
-                if let Some(change) =
-                    self.destination(action, blueprint).and_then(|to| self.selected().relocate(Some(to), blueprint))
-                {
-                    self.change.send(change, cx);
-                }
+                let destination = self.destination(action, blueprint);
+                self.save(destination.and_then(|to| self.selected().relocate(Some(to), blueprint)), cx);
             }
-            (PUBLISH, Some(blueprint)) => {
-                let (question, change) = assignment::screen::toggle_published(&blueprint.assignment);
-                self.change.ask(question, change, cx);
-            }
+            (PUBLISH, Some(blueprint)) => self.save(Some(toggle_published(&blueprint.assignment)), cx),
             (REHEARSE, Some(blueprint)) => rehearsal::open(blueprint, cx),
             _ => return self.cursor.act(action, self.parts.len()),
         }
@@ -238,36 +228,14 @@ impl Screen<Instructor> for BuilderScreen {
         self.on_outcome(outcome, cx);
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Blueprint(result) => {
-                self.blueprint.finish(request, result.map(|it| *it));
-                let selected = self.selected().clone();
-                self.parts = self.blueprint.value().map(outline::parts).unwrap_or_default();
-                let row = self.parts.iter().position(|part| *part == selected);
-                self.cursor.select(row.unwrap_or(self.cursor.selected()), self.parts.len());
-                if self.blueprint.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Changed(result) => {
-                if let Some(made) = self.change.finish(request, result, cx) {
-                    batch::report(&made, "Saved.", cx);
-                }
-                self.load(cx);
-            }
-            _ => {}
+    fn answered(&mut self, _cx: &mut Cx<'_>) {
+        if let Some(parts) = self.blueprint.arrived().map(outline::parts) {
+            let row = parts.iter().position(|part| part == self.selected());
+            self.cursor.select(row.unwrap_or(self.cursor.selected()), parts.len());
+            self.parts = parts;
         }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.change.confirmed(request, cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        // Quiz events are left out, because students' answers cause them. Changing a quiz also changes its assignment.
-        if concerns(change, cx.model.course_id(&self.hw.course), &[v1::EventKind::Assignment, v1::EventKind::Rubric]) {
-            self.load(cx);
+        if self.change.take().is_some() {
+            self.blueprint.reload();
         }
     }
 
@@ -285,4 +253,18 @@ impl Screen<Instructor> for BuilderScreen {
             self.preview(blueprint, content_width(preview), canvas.ctx).view(preview, canvas);
         }
     }
+}
+
+fn toggle_published(before: &v1::Assignment) -> Job {
+    let (question, _) = assignment::screen::toggle_published(before);
+    let mut settings = before.settings.clone().unwrap_or_default();
+    settings.published = !settings.published;
+    let request = v1::UpdateAssignmentRequest {
+        course: before.course_slug.clone(),
+        assignment: before.slug.clone(),
+        settings: Some(settings),
+        revision: before.revision,
+        ..Default::default()
+    };
+    Job::save(Reviewed(request)).confirm(question)
 }

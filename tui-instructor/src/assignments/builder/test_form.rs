@@ -2,15 +2,13 @@
 
 use lectern_proto::v1::CheckScores;
 use lectern_text::format::points;
-use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use super::blueprint::Blueprint;
-use super::io_tests::IoTest;
-use super::slots::text_field;
-use crate::app::effects::Change;
-use crate::legacy::form::{FieldError, FormScreen};
+use crate::app::Job;
+use crate::assignments::blueprint::{Blueprint, IoTest};
 use crate::ui::fields::toggle;
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::slots::text_field;
 
 const COMPARISONS: [(&str, &str); 3] =
     [("exact", "equal it"), ("included", "contain it"), ("regex", "match it as a regex")];
@@ -34,17 +32,15 @@ pub fn form(blueprint: &Blueprint, index: Option<usize>) -> FormScreen {
             Some(at) => tests[at] = test,
             None => tests.push(test),
         });
-        if let Change::WriteTests { request, .. } = &mut change
-            && let Some(settings) = request.settings.as_mut().filter(|it| it.scores() == CheckScores::Grade)
+        if let Some(settings) = change.request.settings.as_mut().filter(|it| it.scores() == CheckScores::Grade)
             && blueprint.checker.is_none()
             && !form.toggle("grades")
         {
             settings.set_scores(CheckScores::Shown);
         }
-        Ok(change.into())
+        Ok(Job::save(change).saying("Test saved."))
     })
     .warning(has_work.then(|| "Work that was already tested keeps its result until you rerun the tests.".into()))
-    .on_success(|_, cx| cx.toast(Tone::Good, "Test saved."))
 }
 
 /// Returns a new test, which starts with the command and settings of the last one. It is never public by default.

@@ -4,7 +4,7 @@ use lectern_grading::quiz::{TypedAnswer, covers_version, mark};
 use lectern_proto::v1::{self, ItemContent, ItemKind};
 use lectern_text as text;
 
-use crate::assignments::builder::blueprint::Blueprint;
+use crate::assignments::blueprint::Blueprint;
 
 /// An attempt that exists only in memory.
 pub struct Attempt {
@@ -168,12 +168,10 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::app::model::AssignmentRef;
-    use crate::tests::fake::{Fake, Scenario};
 
     #[test]
     fn shuffled_answers_score_and_pools_repeat_nothing() {
-        let mut quiz = Fake::new(Scenario::Busy).blueprint(&AssignmentRef::new("cs101", "quiz1"));
+        let mut quiz = crate::tests::fake::quizzes::blueprint();
         let settings = quiz.quiz.as_mut().unwrap().settings.as_mut().unwrap();
         settings.shuffle_options = true;
         for entry in &mut settings.entries[1..] {

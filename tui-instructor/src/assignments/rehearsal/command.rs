@@ -6,13 +6,13 @@ use clap::Args;
 use lectern_cli::quizzes::{quiz, quiz_json};
 use lectern_proto::v1::{self, ItemKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Error, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_tui_kit::quiz::is_complete;
 use serde_json::json;
 
 use super::attempt::Attempt;
-use crate::assignments::builder::blueprint::Blueprint;
+use crate::assignments::blueprint::Load;
 
 /// The arguments of `quiz try`.
 #[derive(Args, Debug)]
@@ -28,7 +28,7 @@ pub struct TryArgs {
 }
 
 pub async fn run(args: TryArgs, session: &Session) -> Result<()> {
-    let blueprint = Blueprint::load(&args.quiz, session).await?;
+    let blueprint = Load(args.quiz.clone()).run(session).await?;
     if blueprint.entries().is_empty() {
         return Err(Error::usage(format!("{} has no quiz questions that you can see", args.quiz)));
     }

@@ -7,8 +7,8 @@ mod screen;
 
 pub use screen::REHEARSAL_SCOPE;
 
-use crate::app::program::Cx;
-use crate::assignments::builder::blueprint::Blueprint;
+use crate::app::Cx;
+use crate::assignments::blueprint::Blueprint;
 
 /// Starts a quiz with a new draw, or shows any other assignment's page.
 pub fn open(blueprint: &Blueprint, cx: &mut Cx<'_>) {

@@ -4,10 +4,7 @@ use crossterm::event::MouseEvent;
 use lectern_cli::coursework::assignment;
 use lectern_cli::grading::rubric;
 use lectern_cli::quizzes::quiz;
-use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::quiz::question_view::QuestionView;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
@@ -16,29 +13,14 @@ use lectern_tui_kit::widgets::markdown::{self, MarkdownView};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::app::effects::Message;
-use crate::app::model::Model;
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::builder::blueprint::Blueprint;
+use crate::app::{Cx, Instructor, Model};
+use crate::assignments::blueprint::Blueprint;
 use crate::ui::keys::DETAIL_SCOPE;
 
 /// The title of every pane that shows what students see.
 pub const TITLE: &str = crate::ui::form::STUDENT_VIEW_TITLE;
 /// A preview lays out only this many lines, so that a long text doesn't slow down the keys.
 pub const MAX_PREVIEW_LINES: usize = 60;
-
-/// Renders a question, with its options in the author's order.
-pub fn question(content: &v1::ItemContent, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let options = content.options.iter().map(|option| option.text.clone()).collect();
-    let question = v1::Question {
-        kind: content.kind,
-        prompt: content.prompt.clone(),
-        options,
-        points: content.points,
-        ..Default::default()
-    };
-    QuestionView { cursor: usize::MAX, ..QuestionView::in_quiz(&question, 1) }.preview(width.max(1), ctx)
-}
 
 /// Renders the start of a task. Students don't get its HTML comments.
 pub fn task(source: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -101,8 +83,6 @@ impl Screen<Instructor> for PageScreen {
         "as a student".into()
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_>) {}
-
     fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
         self.text.act(action)
     }
@@ -110,8 +90,6 @@ impl Screen<Instructor> for PageScreen {
     fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
         self.text.mouse(event);
     }
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let below = canvas.header(area, header(&self.blueprint, area.width, canvas.ctx));

@@ -18,10 +18,8 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::attempt::Attempt;
-use crate::app::effects::Message;
-use crate::app::model::Model;
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::builder::blueprint::Blueprint;
+use crate::app::{Cx, Instructor, Model};
+use crate::assignments::blueprint::Blueprint;
 
 /// Key bindings for a trial attempt.
 pub const REHEARSAL_SCOPE: Scope =
@@ -192,8 +190,6 @@ impl Screen<Instructor> for RehearsalScreen {
     fn confirmed(&mut self, _request: RequestId, _cx: &mut Cx<'_>) {
         self.finish();
     }
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let below = canvas.header(area, self.header(area.width, canvas.ctx));

@@ -1,5 +1,4 @@
-//! The `extend` subcommands (alias `override`), which manage extensions for a student or section. The API calls an
-//! extension an override.
+//! The `extend` subcommands (alias `override`), which manage extensions for a student or section.
 
 use std::time::Duration;
 
@@ -11,15 +10,19 @@ use lectern_cli::json;
 use lectern_client::Code;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session, output, pages};
+use lectern_session::{Error, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
 use serde_json::json;
 
-use crate::deadlines::extensions::args::{ExtensionArgs, ExtensionCommand, ExtensionTargetArgs, TimeRequestArgs};
+use super::args::{ExtensionArgs, ExtensionCommand, ExtensionTargetArgs, TimeRequestArgs};
+use super::{Extensions, Target, target_name, warnings};
 use crate::rule_change;
-use crate::rule_change::args::ConsentArgs;
+use crate::rule_change::ConsentArgs;
 use crate::ui::dates;
+
+pub use super::excuse; // MOVED
+pub use super::warn_overtaken_extensions as warn_overtaken_overrides; // MOVED
 
 pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
     match command {
@@ -28,9 +31,9 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             extension_request::list(&scope, !all, &section, session).await
         }
         ExtensionCommand::Grant { request, by, preview } => {
-            decide(request, true, by.unwrap_or(0), preview.into(), session).await
+            decide(request, Some(by.unwrap_or(0)), preview.into(), session).await
         }
-        ExtensionCommand::Decline(request) => decide(request, false, 0, ConsentArgs::default(), session).await,
+        ExtensionCommand::Decline(request) => decide(request, None, ConsentArgs::default(), session).await,
         ExtensionCommand::Set {
             assignment,
             whom,
@@ -38,45 +41,47 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
             reason,
             consent,
         } => {
-            let request = v1::PostponeDatesRequest {
-                course: assignment.course,
-                assignments: [assignment.assignment].into_iter().chain(also).collect(),
-                user: whom.student.unwrap_or_default(),
-                section: whom.section.unwrap_or_default(),
-                seconds,
-                reason: reason.reason,
-            };
-            postpone(request, consent, session).await
+            let assignments = [assignment.assignment].into_iter().chain(also).collect();
+            postpone(target(whom).postpone(&assignment.course, assignments, seconds, reason.reason), consent, session)
+                .await
         }
         ExtensionCommand::Set { assignment, whom, settings, reason, consent } => {
             let course = course::get(&CourseArg::new(&assignment.course), session).await?;
-            let current = current(&assignment, &whom, session).await?;
-            let before = current.as_ref().and_then(|current| current.settings).unwrap_or_default();
+            let target = target(whom);
+            let current = target.find(&Extensions::of(&assignment).run(session).await?).cloned().unwrap_or_default();
+            let before = current.settings.unwrap_or_default();
             let after = apply_args(&settings, before, &dates::zone(&course.time_zone)?)?;
-            let is_saved = set(&assignment, &whom, after, current.as_ref(), reason.reason, consent, session).await?;
-            if let Some(note) = replaced_time_note(&settings, before.extra_seconds).filter(|_| is_saved) {
-                output::note(&note);
+            if !set(target.clone().set(&assignment, after, current.revision, reason.reason), consent, session).await? {
+                return Ok(());
             }
-            if is_saved && after.extra_seconds > before.extra_seconds {
-                crate::quizzes::proctoring::command::note_ended_attempts(&assignment, &whom, session).await;
+            if let Some(note) = replaced_time_note(&settings, before.extra_seconds) {
+                session.note(&note);
+            }
+            if after.extra_seconds > before.extra_seconds {
+                warnings::note_ended_attempts(&assignment, &target, session).await;
             }
             Ok(())
         }
         ExtensionCommand::End { assignment, whom, reason, consent } => {
-            let current = current(&assignment, &whom, session).await?;
-            if current.is_none() {
-                let message = format!("{assignment} has no such extension");
-                return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
-            }
-            let cleared = v1::OverrideSettings::default();
-            set(&assignment, &whom, cleared, current.as_ref(), reason.reason, consent, session).await.map(drop)
+            let target = target(whom);
+            let Some(revision) = target.find(&Extensions::of(&assignment).run(session).await?).map(|it| it.revision)
+            else {
+                return Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("{assignment} has no such extension")));
+            };
+            set(target.set(&assignment, v1::OverrideSettings::default(), revision, reason.reason), consent, session)
+                .await
+                .map(drop)
         }
     }
 }
 
+fn target(args: ExtensionTargetArgs) -> Target {
+    Target { user: args.student.unwrap_or_default(), section: args.section.unwrap_or_default() }
+}
+
 async fn postpone(request: v1::PostponeDatesRequest, consent: ConsentArgs, session: &Session) -> Result<()> {
     let course = request.course.clone();
-    let Some(response) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     let all = response.overrides;
     let each: Vec<_> = all.iter().map(json::extension).collect();
     session.show(json!({ "override": each.first(), "overrides": each }), || {
@@ -86,46 +91,10 @@ async fn postpone(request: v1::PostponeDatesRequest, consent: ConsentArgs, sessi
     })
 }
 
-async fn decide(
-    args: TimeRequestArgs,
-    grant: bool,
-    seconds: u32,
-    consent: ConsentArgs,
-    session: &Session,
-) -> Result<()> {
-    let TimeRequestArgs { assignment: AssignmentRef { course, assignment }, student: user, answer } = args;
-    let request =
-        v1::DecideTimeRequestRequest { course, assignment, user, grant, seconds, answer, requested_at_ms: None };
-    let Some(decided) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
+async fn decide(args: TimeRequestArgs, seconds: Option<u32>, consent: ConsentArgs, session: &Session) -> Result<()> {
+    let request = super::decide(args.assignment, args.student, seconds, args.answer);
+    let Some(decided) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     extension_request::show(&decided.request.unwrap_or_default(), session)
-}
-
-async fn fetch_all(assignment: &AssignmentRef, session: &Session) -> Result<Vec<v1::Override>> {
-    pages::all(session, |page_token| v1::ListOverridesRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        page_token,
-        ..Default::default()
-    })
-    .await
-}
-
-/// Returns the current override for a student or section, if there is one.
-pub async fn current(
-    assignment: &AssignmentRef,
-    target: &ExtensionTargetArgs,
-    session: &Session,
-) -> Result<Option<v1::Override>> {
-    let all = fetch_all(assignment, session).await?;
-    Ok(all.into_iter().find(|it| applies_to(it, target)))
-}
-
-fn applies_to(it: &v1::Override, target: &ExtensionTargetArgs) -> bool {
-    match (&it.student, &target.student, &target.section) {
-        (Some(student), Some(name), _) => student.user_id == *name || student.username.eq_ignore_ascii_case(name),
-        (None, _, Some(section)) => it.section == *section,
-        _ => false,
-    }
 }
 
 fn apply_args(args: &ExtensionArgs, before: v1::OverrideSettings, zone: &TimeZone) -> Result<v1::OverrideSettings> {
@@ -169,50 +138,14 @@ fn replaced_time_note(args: &ExtensionArgs, old_seconds: u32) -> Option<String> 
     ))
 }
 
-/// Excuses students, given by user id, from an assignment. Their other override settings are unchanged.
-pub async fn excuse(assignment: &AssignmentRef, users: &[&str], reason: &str, session: &Session) -> Result<()> {
-    let all = fetch_all(assignment, session).await?;
-    for user in users {
-        let current = all.iter().find(|it| it.student.as_ref().is_some_and(|student| student.user_id == *user));
-        let before = current.and_then(|current| current.settings).unwrap_or_default();
-        let request = v1::SetOverrideRequest {
-            course: assignment.course.clone(),
-            assignment: assignment.assignment.clone(),
-            user: (*user).to_owned(),
-            settings: Some(v1::OverrideSettings { excused: true, ..before }),
-            base_revision: current.map_or(0, |current| current.revision),
-            reason: reason.to_owned(),
-            ..Default::default()
-        };
-        session.call(request).await?;
-    }
-    Ok(())
-}
-
-/// Saves an override that replaces `current`, and prints it. Returns false after a dry run, or if the user cancels.
-async fn set(
-    assignment: &AssignmentRef,
-    target: &ExtensionTargetArgs,
-    settings: v1::OverrideSettings,
-    current: Option<&v1::Override>,
-    reason: String,
-    consent: ConsentArgs,
-    session: &Session,
-) -> Result<bool> {
-    let request = v1::SetOverrideRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        user: target.student.clone().unwrap_or_default(),
-        section: target.section.clone().unwrap_or_default(),
-        settings: Some(settings),
-        base_revision: current.map_or(0, |current| current.revision),
-        reason,
-        lower: false,
-    };
-    let Some(response) = rule_change::command::apply(request, consent, session).await? else { return Ok(false) };
+/// Saves an extension, and prints it. Returns false after a dry run, or if the user cancels.
+async fn set(request: v1::SetOverrideRequest, consent: ConsentArgs, session: &Session) -> Result<bool> {
+    let assignment = &AssignmentRef::new(&request.course, &request.assignment);
+    let settings = request.settings.unwrap_or_default();
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(false) };
     let set = response.r#override.unwrap_or_default();
     if let Some(due_at_ms) = settings.due.and_then(|due| due.at_ms) {
-        warn_if_earlier(assignment, due_at_ms, session).await;
+        warnings::warn_if_earlier(assignment, due_at_ms, session).await;
     }
     session.show(json!({ "override": json::extension(&set) }), || {
         format!("{assignment} for {}: {}.", target_name(&set), describe(&set))
@@ -221,90 +154,13 @@ async fn set(
 }
 
 async fn list(assignment: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let all = fetch_all(assignment, session).await?;
+    let all = Extensions::of(assignment).run(session).await?;
     let all = section.filter(&assignment.course, all, session).await?;
     let value = json::list("overrides", all.iter().map(json::extension).collect());
     session.show(value, || {
         let rows = all.iter().map(|it| vec![target_name(it), describe(it)]);
         text::table(&[keep("for"), cut("instead")], rows, "No extensions yet.")
     })
-}
-
-/// Warns if an override's due date is earlier than the assignment's. This can happen because a relative date such as
-/// `+3d` counts from now, not from the assignment's due date.
-async fn warn_if_earlier(assignment: &AssignmentRef, own_due_ms: i64, session: &Session) {
-    // Ignore read errors: the override has already been saved.
-    let read = lectern_cli::coursework::assignment::get(assignment, session).await.unwrap_or_default();
-    if let Some(due_ms) = read.settings.and_then(|settings| settings.due_at_ms).filter(|due_ms| own_due_ms < *due_ms) {
-        output::note(&format!(
-            "This is earlier than everyone else's due date, {}. To give more time, use `--by 7d`.",
-            text::time(due_ms)
-        ));
-    }
-}
-
-/// Warns about overrides that now give less time than the assignment itself. Call this after the assignment's due date
-/// moves from `old_due` to `new_due`.
-pub async fn warn_overtaken_overrides(
-    assignment: &AssignmentRef,
-    old_due: Option<i64>,
-    new_due: Option<i64>,
-    session: &Session,
-) {
-    // Ignore errors: the due date has already moved, and the caller may not be allowed to list overrides.
-    let all = fetch_all(assignment, session).await.unwrap_or_default();
-    if let Some(warning) = overtaken_warning(&all, old_due, new_due) {
-        output::note(&warning);
-    }
-}
-
-/// Returns a warning that names each override whose due date is at or after `old_due`, but before `new_due`. Returns
-/// `None` if there are no such overrides.
-fn overtaken_warning(all: &[v1::Override], old_due: Option<i64>, new_due: Option<i64>) -> Option<String> {
-    let is_overtaken =
-        |due: i64| old_due.is_some_and(|old_due| old_due <= due) && new_due.is_none_or(|new_due| due < new_due);
-    // Skip extensions that postponed the due date. If the assignment's date moves past such an extension, the
-    // assignment's date applies automatically.
-    let own_due = |it: &v1::Override| it.settings?.due?.at_ms.filter(|_| !it.gives_more_time);
-    let names: Vec<String> = all.iter().filter(|it| own_due(it).is_some_and(is_overtaken)).map(target_name).collect();
-    (!names.is_empty()).then(|| {
-        format!(
-            "These have less time than everyone else: {}. Their own due date is now earlier than the assignment's. To \
-             change it, use `extend set`.",
-            names.join(", ")
-        )
-    })
-}
-
-/// Warns that fixed amounts of extra time don't scale with a quiz's time limit. Call this after the limit changes.
-pub async fn warn_fixed_extra_time(quiz: &AssignmentRef, session: &Session) {
-    // Ignore errors: the limit has already changed, and the caller may not be allowed to list overrides.
-    let all = fetch_all(quiz, session).await.unwrap_or_default();
-    if let Some(warning) = extra_time_warning(quiz, &all) {
-        output::note(&warning);
-    }
-}
-
-fn extra_time_warning(quiz: &AssignmentRef, all: &[v1::Override]) -> Option<String> {
-    let seconds = |it: &v1::Override| it.settings.map_or(0, |settings| settings.extra_seconds);
-    let with_extra_time = all.iter().filter(|it| seconds(it) > 0);
-    let names: Vec<String> =
-        with_extra_time.map(|it| format!("{} ({} more)", target_name(it), text::span(seconds(it).into()))).collect();
-    (!names.is_empty()).then(|| {
-        format!(
-            "Extra time did not change with the time limit: {}. Change it with `extend set {quiz} --extra-time`. \
-             `roster extra-time {} STUDENT 50` adds a share of each quiz's time on top of it.",
-            names.join(", "),
-            quiz.course
-        )
-    })
-}
-
-fn target_name(it: &v1::Override) -> String {
-    match &it.student {
-        Some(student) => text::clean(&student.username),
-        None => format!("all of {}", text::clean(&it.section)),
-    }
 }
 
 /// Describes an extension. If the extension gives extra time, the description includes the student's total time limit.
@@ -316,7 +172,7 @@ fn describe(it: &v1::Override) -> String {
     format!("{} (time limit: {} in total)", in_words(&settings), text::span(it.time_limit_seconds.into()))
 }
 
-/// Describes an override's settings, such as `due 2026-10-01 23:59, 1 extra attempt`.
+/// Describes an extension's settings, such as `due 2026-10-01 23:59, 1 extra attempt`.
 fn in_words(settings: &v1::OverrideSettings) -> String {
     let dates = [("opens", settings.unlock), ("due", settings.due), ("closes", settings.lock)];
     let mut parts: Vec<String> = dates
@@ -376,23 +232,5 @@ mod tests {
         let add = ExtensionArgs { add_time: time, ..ExtensionArgs::default() };
         assert_eq!(apply_args(&add, before, &TimeZone::UTC).unwrap().extra_seconds, 2_400);
         assert_eq!(replaced_time_note(&add, 1_800), None);
-    }
-
-    #[test]
-    fn warns_when_due_date_moves_past_extension() {
-        let section_override = |section: &str, at_ms| {
-            let due = Some(v1::OverriddenDate { at_ms });
-            let settings = Some(v1::OverrideSettings { due, ..Default::default() });
-            v1::Override { section: section.into(), settings, ..Default::default() }
-        };
-        let all = [
-            section_override("early", Some(5)),
-            section_override("longer", Some(15)),
-            section_override("longest", Some(30)),
-            section_override("never", None),
-        ];
-        let warning = overtaken_warning(&all, Some(10), Some(20)).unwrap();
-        assert!(warning.starts_with("These have less time than everyone else: all of longer. "), "{warning}");
-        assert_eq!(overtaken_warning(&all, Some(20), Some(10)), None);
     }
 }

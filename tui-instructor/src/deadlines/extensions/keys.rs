@@ -4,10 +4,10 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, BY_SECTION, DELETE, EDIT, PENDING_ONLY};
 
-const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
+const EXTENSIONS_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
 /// Key bindings for an assignment's list of extensions.
-pub const OVERRIDES_SCOPE: Scope =
-    Scope { name: "overrides", title: "Extensions", groups: &[&OVERRIDES_GROUP, &BY_SECTION, &LIST] };
+pub const EXTENSIONS_SCOPE: Scope =
+    Scope { name: "overrides", title: "Extensions", groups: &[&EXTENSIONS_GROUP, &BY_SECTION, &LIST] };
 
 /// Grants a request for an extension.
 pub const GRANT_TIME: Action =

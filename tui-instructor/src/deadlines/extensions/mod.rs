@@ -1,14 +1,23 @@
-//! Extensions: other dates or limits for a student or a section.
+//! Extensions: other dates or limits for a student or a section. The API calls an extension an override, and a
+//! student's request for one a time request.
 
 pub mod args;
 pub mod command;
+pub mod form;
 pub mod keys;
 pub mod requests;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+mod warnings;
 
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_session::args::AssignmentRef;
 use lectern_session::{Query, Result, Session};
+use lectern_text as text;
+
+pub use warnings::{warn_fixed_extra_time, warn_overtaken_extensions};
 
 /// An assignment's extensions and excused students.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,5 +44,124 @@ impl Query for Extensions {
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let AssignmentRef { course, assignment } = self.hw.clone();
         session.list(v1::ListOverridesRequest { course, assignment, ..Default::default() }).await
+    }
+}
+
+/// A course's requests for an extension, with the open ones first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ExtensionRequests {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for ExtensionRequests {
+    type Output = Vec<v1::TimeRequest>;
+    const EVENTS: &[EventKind] = &[EventKind::ExtensionRequest];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let mut all =
+            session.list(v1::ListTimeRequestsRequest { course: self.course.clone(), ..Default::default() }).await?;
+        all.sort_by_key(|it| (!is_pending(it), it.requested_at_ms));
+        Ok(all)
+    }
+}
+
+fn is_pending(request: &v1::TimeRequest) -> bool {
+    request.state() == v1::TimeRequestState::Pending
+}
+
+/// The student or the section that an extension is for. The other name is empty.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Target {
+    /// A username or a user id.
+    user: String,
+    section: String,
+}
+
+impl Target {
+    fn of(extension: &v1::Override) -> Self {
+        let user = extension.student.as_ref().map(|student| student.username.clone()).unwrap_or_default();
+        Self { user, section: extension.section.clone() }
+    }
+
+    fn is_student(&self, student: &v1::PersonRef) -> bool {
+        student.user_id == self.user || student.username.eq_ignore_ascii_case(&self.user)
+    }
+
+    /// Returns the target's own extension among an assignment's.
+    fn find<'a>(&self, all: &'a [v1::Override]) -> Option<&'a v1::Override> {
+        all.iter().find(|it| it.student.as_ref().map_or(it.section == self.section, |student| self.is_student(student)))
+    }
+
+    /// Builds the request that replaces the extension. Default settings end it.
+    fn set(
+        self,
+        hw: &AssignmentRef,
+        settings: v1::OverrideSettings,
+        base_revision: u64,
+        reason: String,
+    ) -> v1::SetOverrideRequest {
+        let AssignmentRef { course, assignment } = hw.clone();
+        let Self { user, section } = self;
+        v1::SetOverrideRequest {
+            course,
+            assignment,
+            user,
+            section,
+            settings: Some(settings),
+            base_revision,
+            reason,
+            lower: false,
+        }
+    }
+
+    /// Builds the request that moves the due and closing dates of some assignments.
+    fn postpone(
+        self,
+        course: &str,
+        assignments: Vec<String>,
+        seconds: u32,
+        reason: String,
+    ) -> v1::PostponeDatesRequest {
+        let Self { user, section } = self;
+        v1::PostponeDatesRequest { course: course.into(), assignments, user, section, seconds, reason }
+    }
+}
+
+/// Builds the request that decides a student's request. It grants `seconds`, where 0 means as much as was asked for,
+/// and declines if they are `None`.
+fn decide(hw: AssignmentRef, user: String, seconds: Option<u32>, answer: String) -> v1::DecideTimeRequestRequest {
+    v1::DecideTimeRequestRequest {
+        course: hw.course,
+        assignment: hw.assignment,
+        user,
+        grant: seconds.is_some(),
+        seconds: seconds.unwrap_or(0),
+        answer,
+        requested_at_ms: None,
+    }
+}
+
+/// Excuses students, given by user id, from an assignment. The rest of their extensions is unchanged.
+pub async fn excuse(hw: &AssignmentRef, users: &[&str], reason: &str, session: &Session) -> Result<()> {
+    let all = Extensions::of(hw).run(session).await?;
+    for user in users {
+        let target = Target { user: (*user).to_owned(), ..Target::default() };
+        let current = target.find(&all).cloned().unwrap_or_default();
+        let settings = v1::OverrideSettings { excused: true, ..current.settings.unwrap_or_default() };
+        session.call(target.set(hw, settings, current.revision, reason.to_owned())).await?;
+    }
+    Ok(())
+}
+
+/// Names an extension's student by username, or its section.
+fn target_name(it: &v1::Override) -> String {
+    match &it.student {
+        Some(student) => text::clean(&student.username),
+        None => format!("all of {}", text::clean(&it.section)),
     }
 }

@@ -1,50 +1,48 @@
 //! The list of students' extension requests, and the form for granting or declining a request.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_cli::deadlines::extension_request::{describe, state};
 use lectern_grading::late_text::{format_duration, parse_length};
 use lectern_proto::v1;
+use lectern_session::Query;
+use lectern_session::args::AssignmentRef;
 use lectern_text::span;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{DECLINE_TIME, GRANT_TIME, TIME_REQUESTS_SCOPE};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::program::Cx;
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::legacy::listing::{Listing, Rows};
+use super::{ExtensionRequests, decide, is_pending};
+use crate::app::{Cx, Instructor, Job, Rows};
+use crate::rule_change::Reviewed;
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::keys::PENDING_ONLY;
 use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
 
 const NO_REQUESTS: &str = "No student has asked for an extension.";
 
-/// Lists a course's requests for an extension, with the open ones first.
-pub struct TimeRequests {
+/// Returns the screen that lists a course's requests for an extension.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned(), pending_only: false, section: SectionFilter::new(course) })
+}
+
+struct List {
     course: String,
     pending_only: bool,
+    section: SectionFilter<v1::TimeRequest>,
 }
 
-impl TimeRequests {
-    /// Creates the list for the course with the given slug.
-    pub fn new(course: &str) -> Self {
-        Self { course: course.to_owned(), pending_only: false }
-    }
-}
-
-impl Listing for TimeRequests {
+impl Listing<Instructor> for List {
     type Row = v1::TimeRequest;
-    type Value = Vec<v1::TimeRequest>;
+    type Query = ExtensionRequests;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::ExtensionRequest];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, GRANT_TIME, DECLINE_TIME];
-    const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
+    const ROW_ACTIONS: &[Action] = &[OPEN, GRANT_TIME, DECLINE_TIME];
+    const NO_SELECTION_MESSAGE: &str = "No request is selected.";
 
     fn scope(&self) -> &'static Scope {
         &TIME_REQUESTS_SCOPE
@@ -52,11 +50,8 @@ impl Listing for TimeRequests {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::TimeRequest| format!("{} {}", it.assignment_slug, labels::username(it.student.as_ref()));
-        List::with_rows(Table::new(columns(), key, NO_REQUESTS), "the requests", |all: &Self::Value| {
-            let mut rows = all.clone();
-            rows.sort_by_key(|it| (!is_pending(it), it.requested_at_ms));
-            rows
-        })
+        let table = Table::new(columns(), key, NO_REQUESTS);
+        LiveTable::new(ExtensionRequests { course: self.course.clone() }, table, "the requests")
     }
 
     fn title(&self) -> String {
@@ -64,19 +59,7 @@ impl Listing for TimeRequests {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        format!("Requests for an extension in {}", self.course)
-    }
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::TimeRequests(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::TimeRequests(requests) = message { Some(requests) } else { None }
+        self.section.heading(&format!("Requests for an extension in {}", self.course))
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -93,14 +76,14 @@ impl Listing for TimeRequests {
                 let only = self.pending_only;
                 rows.keep_only(move |it| !only || is_pending(it), if only { "No open requests." } else { NO_REQUESTS });
             }
-            _ => return false,
+            _ => return self.section.act(action, rows.table_mut(), cx),
         }
         true
     }
-}
 
-fn is_pending(request: &v1::TimeRequest) -> bool {
-    request.state() == v1::TimeRequestState::Pending
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.section.answered(rows.table_mut(), cx);
+    }
 }
 
 fn decision_form(request: &v1::TimeRequest, grant: bool) -> FormScreen {
@@ -112,24 +95,16 @@ fn decision_form(request: &v1::TimeRequest, grant: bool) -> FormScreen {
     let note = format!("{who} asks for {} more: {}", span(request.seconds.into()), request.reason);
     let request = request.clone();
     FormScreen::new(title, "this", Form::new(fields), move |form| {
-        let seconds = if grant { parse_length(&form.text("time")) } else { Ok(0) };
-        let decision = v1::DecideTimeRequestRequest {
-            course: request.course_slug.clone(),
-            assignment: request.assignment_slug.clone(),
-            user: labels::username(request.student.as_ref()),
-            grant,
-            seconds: seconds.map_err(|message| FieldError { field: "time", message })?,
-            answer: form.text("answer"),
-            requested_at_ms: Some(request.requested_at_ms),
-        };
-        Ok(Change::DecideTimeRequest(decision).into())
+        let seconds = grant.then(|| parse_length(&form.text("time"))).transpose();
+        let seconds = seconds.map_err(|message| FieldError { field: "time", message })?;
+        let hw = AssignmentRef::new(&request.course_slug, &request.assignment_slug);
+        let mut decision = decide(hw, labels::username(request.student.as_ref()), seconds, form.text("answer"));
+        decision.requested_at_ms = Some(request.requested_at_ms);
+        Ok(Job::change(Reviewed(decision), |decided, cx| {
+            cx.toast(Tone::Good, describe(&decided.request.unwrap_or_default()))
+        }))
     })
     .note(note)
-    .on_success(|made, cx| {
-        if let Made::DecideTimeRequest(v1::DecideTimeRequestResponse { request: Some(request) }) = made {
-            cx.toast(Tone::Good, describe(request));
-        }
-    })
 }
 
 fn columns() -> Vec<Column<v1::TimeRequest>> {

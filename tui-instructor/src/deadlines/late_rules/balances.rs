@@ -1,42 +1,42 @@
 //! The list of each student's remaining allowances, such as late days, and the form that gives a student more.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_cli::deadlines::late_rule::balances;
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
+use lectern_session::Query;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{BALANCES_SCOPE, GIVE_UNITS};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::model::Model;
-use crate::app::program::Cx;
-use crate::deadlines::late_rules::command::given_message;
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::legacy::listing::{Listing, Rows};
+use super::{Allowances, given_message};
+use crate::app::{Cx, Instructor, Job, Rows};
+use crate::rule_change::Reviewed;
 use crate::ui::fields::reason;
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names};
 
-/// Lists the students of a course with their allowances.
-pub struct Balances {
-    /// The course's short name.
-    pub course: String,
+/// Returns the screen that lists the students of a course with their allowances.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned(), section: SectionFilter::new(course) })
 }
 
-impl Listing for Balances {
-    type Row = v1::StudentAllowances;
-    /// The names of the course's allowances, and each student's remaining balances.
-    type Value = (Vec<String>, Vec<v1::StudentAllowances>);
+struct List {
+    course: String,
+    section: SectionFilter<v1::StudentAllowances>,
+}
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, GIVE_UNITS];
-    const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
+impl Listing<Instructor> for List {
+    type Row = v1::StudentAllowances;
+    type Query = Allowances;
+
+    const ROW_ACTIONS: &[Action] = &[OPEN, GIVE_UNITS];
+    const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
     fn scope(&self) -> &'static Scope {
         &BALANCES_SCOPE
@@ -50,7 +50,9 @@ impl Listing for Balances {
             Column::new("left", Width::Fill(1), |row: &Self::Row, _| Line::raw(balances(&row.allowances))),
         ];
         let table = Table::new(columns, name, "No students yet.");
-        List::with_rows(table, "the allowances", |(_, students): &Self::Value| students.clone())
+        LiveTable::with_rows(Allowances { course: self.course.clone() }, table, "the allowances", |(_, students)| {
+            students.clone()
+        })
     }
 
     fn title(&self) -> String {
@@ -58,53 +60,41 @@ impl Listing for Balances {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        format!("Allowances in {}", self.course)
-    }
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Allowances(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Allowances(students) = message { Some(students) } else { None }
+        self.section.heading(&format!("Allowances in {}", self.course))
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        let Some(form) = self.form(rows.selected().filter(|_| *action == GIVE_UNITS), rows, cx.model) else {
-            return false;
-        };
-        cx.push(form);
+        match (*action, rows.value(), rows.selected().and_then(|row| row.student.clone())) {
+            (OPEN | GIVE_UNITS, Some((names, _)), Some(student)) => cx.push(form(&self.course, student, names)),
+            _ => return self.section.act(action, rows.table_mut(), cx),
+        }
         true
     }
 
-    fn form(&self, row: Option<&Self::Row>, rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
-        let (course, student) = (self.course.clone(), row?.student.clone()?);
-        let allowances = [LATE_DAYS].into_iter().chain(rows.value()?.0.iter().map(String::as_str));
-        let form = Form::new([
-            Field::text("units", "More units").required().hint("a negative number takes added units back"),
-            Field::choice("allowance", "Of", allowances.map(|name| (name, name))),
-            reason(),
-        ]);
-        let title = format!("More units for {}", labels::name(Some(&student)));
-        let screen = FormScreen::new(title, "this", form, move |form| {
-            let units = form.text("units").parse();
-            let request = v1::GiveUnitsRequest {
-                course: course.clone(),
-                user: student.user_id.clone(),
-                allowance: form.choice("allowance").into(),
-                units: units.map_err(|_| FieldError { field: "units", message: "Type a whole number.".into() })?,
-                reason: form.text("reason"),
-            };
-            Ok(Change::GiveUnits(request).into())
-        });
-        Some(screen.on_success(|made, cx| {
-            if let Made::GiveUnits(v1::GiveUnitsResponse { student: Some(student) }) = made {
-                cx.toast(Tone::Good, given_message(student));
-            }
-        }))
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.section.answered(rows.table_mut(), cx);
     }
+}
+
+fn form(course: &str, student: v1::PersonRef, names: &[String]) -> FormScreen {
+    let allowances = [LATE_DAYS].into_iter().chain(names.iter().map(String::as_str));
+    let form = Form::new([
+        Field::text("units", "More units").required().hint("a negative number takes added units back"),
+        Field::choice("allowance", "Of", allowances.map(|name| (name, name))),
+        reason(),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new(format!("More units for {}", labels::name(Some(&student))), "this", form, move |form| {
+        let units = form.text("units").parse();
+        let request = v1::GiveUnitsRequest {
+            course: course.clone(),
+            user: student.user_id.clone(),
+            allowance: form.choice("allowance").into(),
+            units: units.map_err(|_| FieldError { field: "units", message: "Type a whole number.".into() })?,
+            reason: form.text("reason"),
+        };
+        Ok(Job::change(Reviewed(request), |given, cx| {
+            cx.toast(Tone::Good, given_message(&given.student.unwrap_or_default()))
+        }))
+    })
 }

@@ -1,25 +1,26 @@
-//! A course's late rules, and the requests that change them. The subcommands and the screens share this code.
+//! A course's late rules, and the requests that change them.
 
 pub mod args;
 pub mod balances;
 pub mod command;
+mod days_off;
+mod form;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
 
-use std::collections::BTreeSet;
-
-use jiff::Span;
-use jiff::civil::Date;
 use lectern_cli::deadlines::late_rule::{describe, units};
+use lectern_client::Code;
 use lectern_grading::late_rule;
-pub use lectern_grading::late_text::format_holidays;
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Change, Error, Query, Result, Session};
+use lectern_text as text;
 
-use crate::app::effects::Change;
-
-const WEEKDAYS: [&str; 7] = ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
-/// The longest range of holidays, in days.
-const MAX_RANGE: usize = 366;
+use crate::results::policy::Policy;
+use crate::rule_change;
+use crate::rule_change::ConsentArgs;
 
 /// Something that can have a late rule.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,6 +45,11 @@ pub struct LateRules {
 }
 
 impl LateRules {
+    /// Reads a course's policy and groups, without its assignments.
+    async fn without_assignments(course: &str, session: &Session) -> Result<Self> {
+        Ok(Self { course: course.into(), grading: Policy::of(course).run(session).await?, assignments: Vec::new() })
+    }
+
     /// Returns the course's grading policy.
     pub fn policy(&self) -> v1::GradingPolicy {
         self.grading.policy.clone().unwrap_or_default()
@@ -79,40 +85,42 @@ impl LateRules {
         }
     }
 
-    /// Returns the request that replaces the course's policy.
-    pub fn set_policy(&self, policy: v1::GradingPolicy, reason: String) -> v1::UpdateGradingPolicyRequest {
+    /// Returns the change that replaces the course's policy.
+    pub fn set_policy(&self, policy: v1::GradingPolicy, reason: String) -> Save {
         let (course, revision) = (self.course.clone(), self.grading.revision);
-        v1::UpdateGradingPolicyRequest { course, policy: Some(policy), revision, reason, ..Default::default() }
+        Save::Policy(v1::UpdateGradingPolicyRequest {
+            course,
+            policy: Some(policy),
+            revision,
+            reason,
+            ..Default::default()
+        })
     }
 
-    /// Returns the request that replaces an assignment's settings.
-    pub fn set_assignment(
-        assignment: &v1::Assignment,
-        settings: v1::AssignmentSettings,
-        reason: String,
-    ) -> v1::UpdateAssignmentRequest {
-        v1::UpdateAssignmentRequest {
+    /// Returns the change that replaces an assignment's settings.
+    pub fn set_assignment(assignment: &v1::Assignment, settings: v1::AssignmentSettings, reason: String) -> Save {
+        Save::Assignment(v1::UpdateAssignmentRequest {
             course: assignment.course_slug.clone(),
             assignment: assignment.slug.clone(),
             settings: Some(settings),
             revision: assignment.revision,
             reason,
             ..Default::default()
-        }
+        })
     }
 
     /// Returns the change that sets `owner`'s late rule, or removes it if `late_rule` is `None`. A course without a
     /// late rule deducts no points for late work.
-    pub fn set_rule(&self, owner: &Owner, late_rule: Option<v1::LateRule>, reason: String) -> Change {
+    pub fn set_rule(&self, owner: &Owner, late_rule: Option<v1::LateRule>, reason: String) -> Save {
         match owner {
             Owner::Course => {
                 let late = late_rule.as_ref().and_then(|rule| late_rule::simple_policy(&rule.steps));
                 let mut policy = v1::GradingPolicy { late, late_rule: None, ..self.policy() };
                 // Only store the full `late_rule` if the simpler `late` field can't express the same rule.
                 policy.late_rule = late_rule.filter(|rule| *rule != late_rule::of_course(&policy));
-                Change::UpdateGradingPolicy(self.set_policy(policy, reason))
+                self.set_policy(policy, reason)
             }
-            Owner::Group(group) => Change::UpdateAssignmentGroup(v1::UpdateAssignmentGroupRequest {
+            Owner::Group(group) => Save::Group(v1::UpdateAssignmentGroupRequest {
                 course: self.course.clone(),
                 group: group.group_id.clone(),
                 settings: Some(v1::AssignmentGroupSettings { late_rule, ..group.settings.clone().unwrap_or_default() }),
@@ -122,7 +130,7 @@ impl LateRules {
             }),
             Owner::Assignment(assignment) => {
                 let settings = v1::AssignmentSettings { late_rule, ..assignment.settings.clone().unwrap_or_default() };
-                Change::UpdateAssignment(Self::set_assignment(assignment, settings, reason))
+                Self::set_assignment(assignment, settings, reason)
             }
         }
     }
@@ -156,61 +164,92 @@ impl Owner {
     }
 }
 
-/// Parses dates and ranges such as `2026-12-21..2027-01-03`, separated by spaces or commas.
-pub fn parse_holidays(text: &str) -> Result<BTreeSet<String>, String> {
-    let date = |text: &str| text.parse::<Date>().map_err(|_| format!("`{text}` is not a date; write 2026-12-25"));
-    let mut days = BTreeSet::new();
-    for part in text.split([' ', ',']).filter(|part| !part.is_empty()) {
-        let (first, last) = part.split_once("..").unwrap_or((part, part));
-        let (first, last) = (date(first)?, date(last)?);
-        let range: Vec<Date> =
-            first.series(Span::new().days(1)).take_while(|day| *day <= last).take(MAX_RANGE + 1).collect();
-        if !(1..=MAX_RANGE).contains(&range.len()) {
-            return Err(format!("`{part}` must end after it begins, and within a year"));
-        }
-        days.extend(range.iter().map(Date::to_string));
-    }
-    Ok(days)
+/// All late rules of a course.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CourseRules {
+    /// The course's slug.
+    pub course: String,
 }
 
-/// Parses weekdays such as `fri,sat` into numbers, where Monday is 1 and Sunday is 7.
-pub fn parse_weekend(text: &str) -> Result<Vec<u32>, String> {
-    let number = |typed: &str| {
-        let found = WEEKDAYS.iter().zip(1..).find(|(name, _)| typed.len() >= 3 && name.starts_with(typed));
-        found.map(|(_, number)| number).ok_or_else(|| format!("`{typed}` is not a day of the week, such as sat"))
-    };
-    text.to_lowercase().split([' ', ',']).filter(|day| !day.is_empty()).map(number).collect()
-}
+impl Query for CourseRules {
+    type Output = LateRules;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grading];
 
-/// Formats weekday numbers as text that [`parse_weekend`] accepts. An empty list means the default, `sat,sun`.
-pub fn format_weekend(weekend: &[u32]) -> String {
-    let weekend = if weekend.is_empty() { &[6, 7][..] } else { weekend };
-    let days = WEEKDAYS.iter().zip(1..).filter(|(_, number)| weekend.contains(number));
-    days.map(|(name, _)| &name[..3]).collect::<Vec<_>>().join(",")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn holidays_and_weekends_are_parsed_and_formatted_back() {
-        let typed = "2026-11-26 2026-12-30..2027-01-02";
-        let days = Vec::from_iter(parse_holidays(typed).unwrap());
-        assert_eq!((days.len(), format_holidays(&days)), (5, typed.into()));
-        for bad in ["christmas", "2026-02-30", "2026-12-30..2026-12-01", "2026-01-01..2036-01-01"] {
-            assert!(parse_holidays(bad).is_err(), "{bad}");
-        }
-        assert_eq!(format_weekend(&parse_weekend("Friday, sat").unwrap()), "fri,sat");
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
     }
 
-    #[test]
-    fn simple_deduction_is_stored_without_full_late_rule() {
-        let mut rule = late_rule::of_course(&v1::GradingPolicy::default());
-        lectern_grading::late_text::set_option(&mut rule, "steps", "deduct=10,every=1d").unwrap();
-        let change = LateRules::default().set_rule(&Owner::Course, Some(rule), String::new());
-        let Change::UpdateGradingPolicy(request) = change else { panic!("{change:?}") };
-        let policy = request.policy.unwrap();
-        assert_eq!((policy.late.unwrap().deduct, policy.late_rule), (1_000, None));
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let assignments =
+            session.list(v1::ListAssignmentsRequest { course: self.course.clone(), ..Default::default() }).await?;
+        Ok(LateRules { assignments, ..LateRules::without_assignments(&self.course, session).await? })
+    }
+}
+
+/// Saves the settings that hold a late rule or an allowance.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Save {
+    Policy(v1::UpdateGradingPolicyRequest),
+    Group(v1::UpdateAssignmentGroupRequest),
+    Assignment(v1::UpdateAssignmentRequest),
+}
+
+impl Save {
+    /// Previews the effect on grades, and then saves. Returns false after a dry run, or if the user cancels.
+    async fn with_consent(self, consent: ConsentArgs, session: &Session) -> Result<bool> {
+        Ok(match self {
+            Self::Policy(request) => rule_change::apply(request, consent, session).await?.is_some(),
+            Self::Group(request) => rule_change::apply(request, consent, session).await?.is_some(),
+            Self::Assignment(request) => rule_change::apply(request, consent, session).await?.is_some(),
+        })
+    }
+}
+
+impl Change for Save {
+    type Output = ();
+
+    async fn apply(self, session: &Session) -> Result<()> {
+        self.with_consent(ConsentArgs::default(), session).await.map(drop)
+    }
+}
+
+/// The names of a course's allowances besides late days, and what each student has left.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Allowances {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Allowances {
+    type Output = (Vec<String>, Vec<v1::StudentAllowances>);
+    const EVENTS: &[EventKind] = &[EventKind::Grading];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let policy = Policy::of(&self.course).run(session).await?.policy.unwrap_or_default();
+        let names = policy.allowances.into_iter().map(|allowance| allowance.name).collect();
+        Ok((names, fetch_balances(&self.course, "", session).await?))
+    }
+}
+
+/// Fetches what one student has left, or what all have if `student` is empty.
+async fn fetch_balances(course: &str, student: &str, session: &Session) -> Result<Vec<v1::StudentAllowances>> {
+    let request = v1::ListAllowancesRequest { course: course.into(), page_size: 1, ..Default::default() };
+    if session.call(request.clone()).await?.withheld {
+        let message = "only instructors see balances during anonymous grading";
+        return Err(Error::refused(Code::PermissionDenied, "WRONG_ROLE", message));
+    }
+    session.list(v1::ListAllowancesRequest { user: student.into(), ..request }).await
+}
+
+/// Says what a student has left after getting more units.
+fn given_message(student: &v1::StudentAllowances) -> String {
+    let name = student.student.as_ref().map_or_else(String::new, |student| text::clean(&student.username));
+    match &*student.allowances {
+        [] => format!("{name} has no allowances."),
+        all => format!("{name} has left: {}.", lectern_cli::deadlines::late_rule::balances(all)),
     }
 }

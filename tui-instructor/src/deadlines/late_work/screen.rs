@@ -1,60 +1,58 @@
 //! The list of late-work requests, where staff accept or decline work sent after an assignment closed.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_proto::v1;
+use lectern_session::Query;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{ACCEPT, DECLINE, REQUEST_SCOPE, REQUESTS_SCOPE, TIME_REQUESTS};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::program::Cx;
-use crate::deadlines::extensions::requests::TimeRequests;
-use crate::deadlines::late_work::command::accepted_message;
-use crate::grading::regrades::screen::Regrades;
-use crate::legacy::form::{FormAction, FormScreen};
-use crate::legacy::listing::{Listing, Rows, screen_of};
+use super::{AllLateWork, LateWork, accepted_message, decide};
+use crate::app::{Cx, Instructor, Job, Rows, open};
+use crate::deadlines::extensions;
 use crate::ui::detail::DetailScreen;
+use crate::ui::form::FormScreen;
 use crate::ui::keys::{PENDING_ONLY, REGRADES};
 use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
 
 /// The message shown when the list is empty.
 const NO_REQUESTS: &str = "No late-work requests.";
 
-/// The list of a course's late-work requests.
-pub struct Requests {
+/// Returns the screen that lists a course's late work.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned(), pending_only: false, section: SectionFilter::new(course) })
+}
+
+struct List {
     course: String,
     pending_only: bool,
+    section: SectionFilter<LateWork>,
 }
 
-impl Requests {
-    /// Creates the list for the course with the given slug.
-    pub fn new(course: &str) -> Self {
-        Self { course: course.to_owned(), pending_only: false }
-    }
-}
+impl Listing<Instructor> for List {
+    type Row = LateWork;
+    type Query = AllLateWork;
 
-impl Listing for Requests {
-    type Row = v1::ExtensionRequest;
-    type Value = Vec<v1::ExtensionRequest>;
-
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::ExtensionRequest];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
-    const ROW_ACTIONS: &'static [Action] = &[OPEN, ACCEPT, DECLINE];
-    const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
+    const ROW_ACTIONS: &[Action] = &[OPEN, ACCEPT, DECLINE];
+    const NO_SELECTION_MESSAGE: &str = "No request is selected.";
 
     fn scope(&self) -> &'static Scope {
         &REQUESTS_SCOPE
     }
 
     fn list(&self) -> Rows<Self> {
-        let key = |it: &v1::ExtensionRequest| it.request_id.clone();
-        List::new(Table::new(columns(), key, NO_REQUESTS), "the late-work requests")
+        let key = |it: &LateWork| it.request_id.clone();
+        LiveTable::new(
+            AllLateWork { course: self.course.clone() },
+            Table::new(columns(), key, NO_REQUESTS),
+            "the late-work requests",
+        )
     }
 
     fn title(&self) -> String {
@@ -62,19 +60,7 @@ impl Listing for Requests {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        if self.pending_only { "Late-work requests to decide" } else { "Late-work requests" }.into()
-    }
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Requests(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Requests(requests) = message { Some(requests) } else { None }
+        self.section.heading(if self.pending_only { "Late-work requests to decide" } else { "Late-work requests" })
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -84,54 +70,54 @@ impl Listing for Requests {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        match *action {
-            ACCEPT | DECLINE => {
-                if let Some(request) = rows.selected() {
-                    cx.push(decision_form(request, *action == ACCEPT));
-                }
-            }
-            PENDING_ONLY => {
+        match (*action, rows.selected()) {
+            (OPEN, Some(request)) => cx.push(details(request)),
+            (ACCEPT | DECLINE, Some(request)) => cx.push(decision_form(request, *action == ACCEPT)),
+            (PENDING_ONLY, _) => {
                 self.pending_only = !self.pending_only;
                 let only = self.pending_only;
                 let empty = if only { "No late-work request waits for a decision." } else { NO_REQUESTS };
                 rows.keep_only(move |request| !only || is_pending(request), empty);
             }
-            TIME_REQUESTS => cx.push(screen_of(TimeRequests::new(&self.course))),
-            REGRADES => cx.push(screen_of(Regrades::new(&self.course))),
-            _ => return false,
+            (TIME_REQUESTS, _) => cx.push(extensions::requests::list(&self.course)),
+            (REGRADES, _) => open::regrades(&self.course, cx),
+            _ => return self.section.act(action, rows.table_mut(), cx),
         }
         true
     }
 
-    fn open(&self, request: &v1::ExtensionRequest, cx: &mut Cx<'_>) -> bool {
-        let files = request.files.iter().map(|file| format!("{} ({})", file.name, text::size(file.size)));
-        let facts = vec![
-            ("Student", labels::name(request.requester.as_ref())),
-            ("Assignment", request.assignment_slug.clone()),
-            ("State", state(request).to_owned()),
-            ("Note", request.comment.clone()),
-            ("Files", files.collect::<Vec<_>>().join("\n")),
-            ("Decided by", labels::name(request.decided_by.as_ref())),
-            ("Reason", request.reason.clone()),
-        ];
-        let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-        let screen = DetailScreen::new("Late-work request", facts, request.text.clone())
-            .with_time("Sent", request.offered_at_ms);
-        let pending = request.clone();
-        cx.push(if is_pending(request) {
-            screen.with_actions(&REQUEST_SCOPE, move |action| {
-                matches!(*action, ACCEPT | DECLINE).then(|| decision_form(&pending, *action == ACCEPT))
-            })
-        } else {
-            screen
-        });
-        true
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.section.answered(rows.table_mut(), cx);
+    }
+}
+
+fn details(request: &LateWork) -> DetailScreen {
+    let files = request.files.iter().map(|file| format!("{} ({})", file.name, text::size(file.size)));
+    let facts = vec![
+        ("Student", labels::name(request.requester.as_ref())),
+        ("Assignment", request.assignment_slug.clone()),
+        ("State", state(request).to_owned()),
+        ("Note", request.comment.clone()),
+        ("Files", files.collect::<Vec<_>>().join("\n")),
+        ("Decided by", labels::name(request.decided_by.as_ref())),
+        ("Reason", request.reason.clone()),
+    ];
+    let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();
+    let screen =
+        DetailScreen::new("Late-work request", facts, request.text.clone()).with_time("Sent", request.offered_at_ms);
+    let pending = request.clone();
+    if is_pending(request) {
+        screen.with_actions(&REQUEST_SCOPE, move |action| {
+            matches!(*action, ACCEPT | DECLINE).then(|| decision_form(&pending, *action == ACCEPT))
+        })
+    } else {
+        screen
     }
 }
 
 /// Builds the form for accepting or declining a request. Declining requires a reason. The student sees any reason that
 /// is given.
-fn decision_form(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
+fn decision_form(request: &LateWork, accept: bool) -> FormScreen {
     let (verb, consequence) = if accept {
         ("Accept", "It becomes a submission, at the time it was sent.")
     } else {
@@ -144,31 +130,23 @@ fn decision_form(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
     }
     let (course, id) = (request.course_slug.clone(), request.request_id.clone());
     FormScreen::new(format!("{verb} {} of {who}", request.assignment_slug), "this", Form::new([reason]), move |form| {
-        let request = v1::DecideExtensionRequestRequest {
-            course: course.clone(),
-            request_id: id.clone(),
-            accept,
-            reason: form.text("reason"),
-        };
-        Ok(FormAction::from(Change::DecideExtensionRequest(request)))
-    })
-    .note(consequence)
-    .on_success(move |made, cx| {
-        if let Made::DecideExtensionRequest(answer) = made {
-            let message = match &answer.submission {
-                Some(submission) => accepted_message(submission.attempt, &format!(" of {who}"), answer.counted),
+        let who = who.clone();
+        Ok(Job::change(decide(&course, &id, accept, form.text("reason")), move |decided, cx| {
+            let message = match &decided.submission {
+                Some(submission) => accepted_message(submission.attempt, &format!(" of {who}"), decided.counted),
                 None => format!("Declined. The work of {who} is kept."),
             };
             cx.toast(Tone::Good, message);
-        }
+        }))
     })
+    .note(consequence)
 }
 
-fn is_pending(request: &v1::ExtensionRequest) -> bool {
+fn is_pending(request: &LateWork) -> bool {
     request.state() == v1::ExtensionState::Pending
 }
 
-fn state(request: &v1::ExtensionRequest) -> &'static str {
+fn state(request: &LateWork) -> &'static str {
     match request.state() {
         v1::ExtensionState::Pending => "waits",
         v1::ExtensionState::Accepted => "accepted",
@@ -177,8 +155,8 @@ fn state(request: &v1::ExtensionRequest) -> &'static str {
     }
 }
 
-fn columns() -> Vec<Column<v1::ExtensionRequest>> {
-    type Row = v1::ExtensionRequest;
+fn columns() -> Vec<Column<LateWork>> {
+    type Row = LateWork;
     vec![
         Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(labels::name(row.requester.as_ref())))
             .min_width(18)

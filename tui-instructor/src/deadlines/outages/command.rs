@@ -3,16 +3,15 @@
 use lectern_cli::json;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, input, output, pages};
+use lectern_session::{Error, Query as _, Result, Session, input, output};
 use lectern_text as text;
 use lectern_text::format::rfc3339;
 use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
 
-use crate::deadlines::outages::args::{OutageCommand, TimeArgs};
+use super::args::{OutageCommand, TimeArgs};
+use super::{NOTHING_MOVES, Outages, Plan, default_extension_seconds, length_seconds, whose};
 use crate::rule_change;
-
-const HOUR: u32 = 3_600;
 
 pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     match command {
@@ -23,20 +22,12 @@ pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns the default extension for an outage, in seconds. This is the outage's duration rounded up to whole hours,
-/// but at least one hour and at most 28 days.
-pub fn default_extension_seconds(outage: &v1::Outage) -> u32 {
-    let seconds = outage.ended_at_ms.abs_diff(outage.started_at_ms).div_ceil(1000);
-    u32::try_from(seconds).unwrap_or(u32::MAX).div_ceil(HOUR).max(1).saturating_mul(HOUR).min(28 * 24 * HOUR)
-}
-
 async fn list(session: &Session) -> Result<()> {
-    let outages = pages::all(session, |page_token| v1::ListOutagesRequest { page_token, ..Default::default() }).await?;
+    let outages = Outages.run(session).await?;
     let value = json::list("outages", outages.iter().map(outage_json).collect());
     session.show(value, || {
         let rows = outages.iter().map(|outage| {
-            let seconds = outage.ended_at_ms.abs_diff(outage.started_at_ms) / 1000;
-            vec![rfc3339(outage.started_at_ms), text::time(outage.started_at_ms), text::span(seconds)]
+            vec![rfc3339(outage.started_at_ms), text::time(outage.started_at_ms), text::span(length_seconds(outage))]
         });
         text::table(&[keep("began"), cut("here"), keep("took")], rows, "No outages.")
     })
@@ -58,9 +49,8 @@ async fn extend(
         reach_seconds: seconds(time.reach),
         extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
-    let request = v1::PlanOutageExtensionRequest { extension: Some(extension.clone()) };
-    let plan = session.call(request).await?;
-    let request = v1::ExtendForOutageRequest { extension: Some(extension.clone()), digest: plan.digest, reason };
+    let plan = Plan(extension.clone()).run(session).await?;
+    let request = super::extend(&extension, &plan, reason);
     if !plan.moved.is_empty() {
         rule_change::command::show_impact(&request, session).await?;
     }
@@ -84,7 +74,7 @@ async fn find_outage(began: Option<&str>, session: &Session) -> Result<v1::Outag
         let latest = session.call(v1::ListOutagesRequest { page_size: 1, ..Default::default() }).await?.outages.pop();
         return latest.ok_or_else(|| Error::usage("there was no outage, so there are no dates to extend"));
     };
-    let outages = pages::all(session, |page_token| v1::ListOutagesRequest { page_token, ..Default::default() }).await?;
+    let outages = Outages.run(session).await?;
     outages.into_iter().find(|outage| rfc3339(outage.started_at_ms) == began).ok_or_else(|| {
         Error::usage(format!(
             "no outage began at `{began}`; `outage list` shows when each began, such as 2026-10-01T12:00:00Z"
@@ -97,7 +87,7 @@ fn show(outage: &v1::Outage, moved: &[v1::MovedDates], applied: bool, session: &
         "outage": outage_json(outage), "changed": applied, "moved": moved.iter().map(moved_json).collect::<Vec<_>>(),
     });
     session.show(value, || match (moved.is_empty(), applied) {
-        (true, _) => "No date is affected, or all students already have this much time.".into(),
+        (true, _) => NOTHING_MOVES.into(),
         (false, true) => format!("{}\nThese dates were moved.", table(moved)),
         (false, false) => format!("{}\nThese dates would move; nothing was changed.", table(moved)),
     })
@@ -110,14 +100,9 @@ fn table(moved: &[v1::MovedDates]) -> String {
         (Some(old), Some(new)) => format!("{} (was {})", text::time(new), text::time(old)),
     };
     let rows = moved.iter().map(|it| {
-        let target = match &it.student {
-            Some(student) => student.username.clone(),
-            None if it.section.is_empty() => "everyone".into(),
-            None => format!("all of {}", it.section),
-        };
         vec![
             it.assignment_slug.clone(),
-            target,
+            whose(it, |student| student.username.clone()),
             date(it.due_at_ms, it.new_due_at_ms),
             date(it.lock_at_ms, it.new_lock_at_ms),
         ]
@@ -136,19 +121,4 @@ fn moved_json(dates: &v1::MovedDates) -> Value {
         "due_at": json::time(dates.due_at_ms), "new_due_at": json::time(dates.new_due_at_ms),
         "lock_at": json::time(dates.lock_at_ms), "new_lock_at": json::time(dates.new_lock_at_ms),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn default_extension_rounds_up_to_hours() {
-        let extension_for =
-            |seconds: i64| default_extension_seconds(&v1::Outage { started_at_ms: 0, ended_at_ms: seconds * 1000 });
-        assert_eq!(
-            [extension_for(1), extension_for(3_600), extension_for(3_601), extension_for(i64::from(u32::MAX))],
-            [HOUR, HOUR, 2 * HOUR, 28 * 24 * HOUR]
-        );
-    }
 }

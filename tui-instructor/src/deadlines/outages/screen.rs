@@ -1,50 +1,46 @@
 //! The list of cluster outages, and the screen for extending a course's dates after an outage. The extension screen
 //! previews which dates would move and for whom. If the user confirms, exactly the previewed changes are applied.
 
-use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_session::Query;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{EXTEND, EXTENDING_SCOPE, FEWER_DATES, LESS_TIME, MORE_DATES, MORE_TIME, OUTAGES_SCOPE};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::model::Model;
-use crate::app::program::{Cx, Instructor};
-use crate::deadlines::outages::command::default_extension_seconds;
-use crate::legacy::listing::{Listing, Rows};
+use super::{
+    HOUR, MAX_EXTRA_SECONDS, NOTHING_MOVES, Outages, Plan, default_extension_seconds, extend, length_seconds, whose,
+};
+use crate::app::{Cx, Instructor, Job, Model, Rows};
+use crate::rule_change::Reviewed;
 use crate::ui::labels;
 
-const HOUR: u32 = 3_600;
 /// The extension also covers dates that fall shortly after the outage. Each key press lengthens or shortens that period
 /// by this many seconds.
 const HALF_DAY: u32 = 12 * HOUR;
-/// The longest extension that can be given, in seconds.
-const MAX_EXTRA_SECONDS: u32 = 28 * 24 * HOUR;
 
-/// The list of the cluster's outages. Opening one lets the user extend the course's dates.
-pub struct Outages {
-    /// The course's slug.
-    pub course: String,
+/// Returns the screen that lists the cluster's outages. Opening one lets the user extend the course's dates.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned() })
 }
 
-impl Listing for Outages {
-    type Row = v1::Outage;
-    type Value = Vec<v1::Outage>;
+struct List {
+    course: String,
+}
 
-    // The list needs no events. A new outage appears only when the cluster comes back online, and all data is reloaded
-    // then anyway.
-    const EVENTS: &'static [v1::EventKind] = &[];
-    const NO_SELECTION_MESSAGE: &'static str = "No outage is selected.";
+impl Listing<Instructor> for List {
+    type Row = v1::Outage;
+    type Query = Outages;
+
+    const NO_SELECTION_MESSAGE: &str = "No outage is selected.";
 
     fn scope(&self) -> &'static Scope {
         &OUTAGES_SCOPE
@@ -53,7 +49,7 @@ impl Listing for Outages {
     fn list(&self) -> Rows<Self> {
         let key = |outage: &v1::Outage| outage.started_at_ms.to_string();
         let empty = "No outages. No student lost any time.";
-        List::new(Table::new(columns(), key, empty), "the outages")
+        LiveTable::new(Outages, Table::new(columns(), key, empty), "the outages")
     }
 
     fn title(&self) -> String {
@@ -64,20 +60,11 @@ impl Listing for Outages {
         "Outages".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Outages)
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Outages(outages) = message { Some(outages) } else { None }
-    }
-
-    fn open(&self, outage: &v1::Outage, cx: &mut Cx<'_>) -> bool {
-        cx.push(ExtendScreen::new(&self.course, *outage));
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected()) {
+            (OPEN, Some(outage)) => cx.push(ExtendScreen::new(&self.course, *outage)),
+            _ => return false,
+        }
         true
     }
 
@@ -90,60 +77,43 @@ impl Listing for Outages {
 }
 
 fn columns() -> Vec<Column<v1::Outage>> {
-    let length = |outage: &v1::Outage| outage.ended_at_ms.abs_diff(outage.started_at_ms) / 1000;
     vec![
         Column::new("began", Width::Fixed(18), |outage: &v1::Outage, ctx| Line::raw(ctx.time(outage.started_at_ms))),
         Column::new("ended", Width::Fixed(18), |outage: &v1::Outage, ctx| Line::raw(ctx.time(outage.ended_at_ms)))
             .drop_order(1),
-        Column::new("took", Width::Fill(1), move |outage: &v1::Outage, _| Line::raw(text::span(length(outage))))
-            .sorted_by(move |a, b| length(a).cmp(&length(b))),
+        Column::new("took", Width::Fill(1), |outage: &v1::Outage, _| Line::raw(text::span(length_seconds(outage))))
+            .sorted_by(|a, b| length_seconds(a).cmp(&length_seconds(b))),
     ]
 }
 
-type Plan = Box<v1::PlanOutageExtensionResponse>;
-
 /// Previews and applies an extension that makes up for one outage.
-pub struct ExtendScreen {
+struct ExtendScreen {
     extension: v1::OutageExtension,
     outage: v1::Outage,
-    list: List<v1::MovedDates, Plan>,
-    change: ConfirmedChange<Change>,
+    list: LiveTable<Plan, v1::MovedDates>,
+    change: Ticket<()>,
 }
 
 impl ExtendScreen {
     /// Creates the screen. By default, the extension covers dates up to a day after the outage, and moves these dates
     /// by the outage's length, rounded up to whole hours.
-    pub fn new(course: &str, outage: v1::Outage) -> Self {
+    fn new(course: &str, outage: v1::Outage) -> Self {
         let key = |row: &v1::MovedDates| format!("{} {} {}", row.assignment_id, target_label(row), row.section);
-        let empty = "No date is affected, or all students already have this much time.";
-        Self {
-            extension: v1::OutageExtension {
-                course: course.to_owned(),
-                started_at_ms: outage.started_at_ms,
-                reach_seconds: 2 * HALF_DAY,
-                extra_seconds: default_extension_seconds(&outage),
-            },
-            outage,
-            list: List::with_rows(
-                Table::new(moved_columns(), key, empty),
-                "the dates that would move",
-                |plan: &Plan| plan.moved.clone(),
-            ),
-            change: ConfirmedChange::default(),
-        }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::OutagePlan(self.extension.clone())));
+        let extension = v1::OutageExtension {
+            course: course.to_owned(),
+            started_at_ms: outage.started_at_ms,
+            reach_seconds: 2 * HALF_DAY,
+            extra_seconds: default_extension_seconds(&outage),
+        };
+        let table = Table::new(moved_columns(), key, NOTHING_MOVES);
+        let list = LiveTable::with_rows(Plan(extension.clone()), table, "the dates that would move", |plan| {
+            plan.moved.clone()
+        });
+        Self { extension, outage, list, change: Ticket::default() }
     }
 
     fn confirm_extension(&mut self, cx: &mut Cx<'_>) {
         let Some(plan) = self.list.value() else { return };
-        let request = v1::ExtendForOutageRequest {
-            extension: Some(self.extension.clone()),
-            digest: plan.digest.clone(),
-            reason: String::new(),
-        };
         let question = Confirm {
             question: format!(
                 "Extend dates in {} by {}?",
@@ -153,7 +123,10 @@ impl ExtendScreen {
             consequence: format!("{} as shown. Students see it immediately.", describe_moved(plan.moved.len())),
             yes: "extend".into(),
         };
-        self.change.ask(question, Change::ExtendForOutage(request), cx);
+        let job = Job::change(Reviewed(extend(&self.extension, plan, String::new())), |done, cx| {
+            cx.toast(Tone::Good, format!("{}; the audit trail says which.", describe_moved(done.moved.len())));
+        });
+        self.change = cx.start(job.confirm(question).closing());
     }
 }
 
@@ -172,7 +145,7 @@ impl Screen<Instructor> for ExtendScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            _ if self.change.is_under_way() && *action != REFRESH => Some("The dates are being changed.".into()),
+            _ if self.change.is_running() && *action != REFRESH => Some("The dates are being changed.".into()),
             EXTEND => match self.list.value() {
                 None => Some("The dates are not loaded yet.".into()),
                 Some(plan) if plan.moved.is_empty() => Some("No dates are affected.".into()),
@@ -187,8 +160,8 @@ impl Screen<Instructor> for ExtendScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -198,14 +171,13 @@ impl Screen<Instructor> for ExtendScreen {
             LESS_TIME => settings.extra_seconds -= HOUR,
             MORE_DATES => settings.reach_seconds = settings.reach_seconds.saturating_add(HALF_DAY),
             FEWER_DATES => settings.reach_seconds = settings.reach_seconds.saturating_sub(HALF_DAY),
-            REFRESH => {}
             EXTEND => {
                 self.confirm_extension(cx);
                 return true;
             }
             _ => return self.list.act(action),
         }
-        self.load(cx);
+        self.list.live().set(Plan(self.extension.clone()));
         true
     }
 
@@ -217,37 +189,9 @@ impl Screen<Instructor> for ExtendScreen {
         Some(&mut self.list)
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::OutagePlan(result) => {
-                self.list.finish(request, result);
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Changed(result) => {
-                if let Some(Made::ExtendForOutage(answer)) = self.change.finish(request, result.map(|made| *made), cx) {
-                    cx.toast(
-                        Tone::Good,
-                        format!("{}; the audit trail says which.", describe_moved(answer.moved.len())),
-                    );
-                    cx.pop();
-                } else if self.change.failure().is_some_and(|failure| failure.has_reason("STALE_REVISION")) {
-                    self.load(cx);
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.change.confirmed(request, cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Grading};
-        if concerns(change, cx.model.course_id(&self.extension.course), &[Assignment, Grading]) {
-            self.load(cx);
+    fn answered(&mut self, _cx: &mut Cx<'_>) {
+        if self.change.take().is_some_and(|result| result.is_err_and(|failure| failure.has_reason("STALE_REVISION"))) {
+            self.list.live().reload();
         }
     }
 
@@ -267,13 +211,8 @@ impl Screen<Instructor> for ExtendScreen {
     }
 }
 
-/// Describes who the moved dates apply to: a student, a section or everyone.
 fn target_label(row: &v1::MovedDates) -> String {
-    match &row.student {
-        Some(student) => labels::name(Some(student)),
-        None if row.section.is_empty() => "everyone".into(),
-        None => format!("all of {}", row.section),
-    }
+    whose(row, |student| labels::name(Some(student)))
 }
 
 fn moved_columns() -> Vec<Column<v1::MovedDates>> {

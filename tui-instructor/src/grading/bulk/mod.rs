@@ -2,6 +2,7 @@
 
 pub mod args;
 pub mod command;
+pub mod criteria;
 pub mod grade_file;
 pub mod keys;
 pub mod screen;

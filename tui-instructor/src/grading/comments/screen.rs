@@ -17,8 +17,8 @@ use ratatui::text::Line;
 use super::keys::{COMMENTS_SCOPE, SHARE};
 use crate::app::effects::{Change, Effect, Made, Message, Read};
 use crate::app::program::{Cx, Instructor};
-use crate::quizzes::bank::command::first_line;
 use crate::ui::keys::{ADD, DELETE};
+use crate::ui::labels::first_line;
 
 /// Passes the selected comment back to the screen that opened the library.
 pub type ChosenComment = Rc<RefCell<Option<String>>>;

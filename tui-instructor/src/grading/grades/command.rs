@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::grading::grades::args::GradeCommand;
 use crate::grading::submissions::args::SubmissionCommand;
-use crate::grading::{bulk, rubrics, submissions};
+use crate::grading::{bulk, submissions};
 use crate::people::teams::latecomers;
 use crate::results::gradebook::args::GradebookCommand;
 use crate::results::{final_grades, gradebook};
@@ -63,7 +63,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
         GradeCommand::Recalculate { scope, users, consent, reason } => {
             rule_change::command::recalculate(scope, users, consent, reason.reason, session).await
         }
-        GradeCommand::Mark(args) => rubrics::command::mark(args, session).await,
+        GradeCommand::Mark(args) => super::mark::run(args, session).await,
         GradeCommand::Final { course, user, percent, label, reason } => {
             let grade = final_grades::command::parse_grade(&percent, label).map_err(Error::usage)?;
             final_grades::command::set(

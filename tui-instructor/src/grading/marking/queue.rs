@@ -35,7 +35,6 @@ use crate::assignments::builder::BuilderScreen;
 use crate::assignments::{assignment, builder};
 use crate::autograding::screen::CheckerScreen;
 use crate::courses::course::form::zone_of;
-use crate::deadlines::extensions::screen::ExtensionLoader;
 use crate::grading::graders::screen::Graders;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::grading::submissions;
@@ -66,7 +65,6 @@ pub struct QueueScreen {
     posting: ConfirmedChange<Change>,
     /// Whether the pending change hides grades rather than posting them.
     is_hiding: bool,
-    extension_loader: ExtensionLoader,
     extensions: Extensions,
     preview: Preview,
 }
@@ -95,7 +93,6 @@ impl QueueScreen {
             section: SectionFilter::default(),
             posting: ConfirmedChange::default(),
             is_hiding: false,
-            extension_loader: ExtensionLoader::default(),
             extensions,
             preview: Preview::default(),
         }
@@ -251,7 +248,7 @@ impl QueueScreen {
         if students.len() > 1 {
             cx.push(batch::more_time(&self.hw.course, vec![self.hw.assignment.clone()], students));
         } else if let Some(student) = students.pop() {
-            self.extension_loader.load(self.hw.clone(), student, cx);
+            crate::deadlines::extensions::form::open(self.hw.clone(), student, cx);
         }
     }
 
@@ -515,7 +512,6 @@ impl Screen<Instructor> for QueueScreen {
                     let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
                     self.extensions.replace(all.iter().filter_map(own).collect());
                 }
-                self.extension_loader.finish(request, result, cx);
             }
             _ => {}
         }

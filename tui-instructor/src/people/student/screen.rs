@@ -20,7 +20,6 @@ use crate::app::effects::{Effect, Message, Read};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment::batch;
-use crate::deadlines::extensions::screen::ExtensionLoader;
 use crate::grading::marking::screen::GradingScreen;
 use crate::people::student::{LATE_JOINER_REASON, StudentReport, StudentWork, thread_state};
 use crate::results::formulas::course_grade::CourseGradeScreen;
@@ -38,7 +37,6 @@ pub struct StudentScreen {
     work: List<StudentWork, Box<StudentReport>>,
     threads: Table<v1::Thread>,
     is_on_threads: bool,
-    extension_loader: ExtensionLoader,
 }
 
 impl StudentScreen {
@@ -53,7 +51,6 @@ impl StudentScreen {
             }),
             threads: Table::new(thread_columns(), |thread: &v1::Thread| thread.number.to_string(), "No questions."),
             is_on_threads: false,
-            extension_loader: ExtensionLoader::default(),
         }
     }
 
@@ -91,7 +88,7 @@ impl StudentScreen {
         if slugs.len() > 1 {
             cx.push(batch::more_time(&self.course, slugs, vec![self.student.clone()]));
         } else if let Some(hw) = slugs.pop().map(|slug| self.hw(slug)) {
-            self.extension_loader.load(hw, self.student.clone(), cx);
+            crate::deadlines::extensions::form::open(hw, self.student.clone(), cx);
         }
     }
 
@@ -181,7 +178,6 @@ impl Screen<Instructor> for StudentScreen {
                     self.load(cx);
                 }
             }
-            Message::Overrides(result) => self.extension_loader.finish(request, result, cx),
             _ => {}
         }
     }

@@ -1,22 +1,22 @@
 //! The `question` subcommands (alias `item`), which manage a course's question bank.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
 use lectern_cli::json;
 use lectern_cli::quizzes::quiz_json;
-use lectern_client::{Code, open_regular};
-use lectern_items::{Format, Imported, Note, kind_name, read_question_bytes, read_questions};
+use lectern_client::Code;
+use lectern_items::{Format, Imported};
 use lectern_proto::v1;
 use lectern_session::args::{CourseArg, NumberedArg};
-use lectern_session::{Error, Result, Session, input, output, pages};
+use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
 
-use crate::quizzes::bank::args::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
-use crate::rule_change;
+use super::args::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
+use super::{Questions, Update, Updated, import, kind_label};
 use crate::ui::editor;
+use crate::ui::labels::first_line;
 
 pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
     match command {
@@ -34,8 +34,12 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
             add(&course, items, dry_run, session).await
         }
         ItemCommand::Import { course, file, format, topics, difficulty, dry_run } => {
-            let name = course.to_string();
-            let imported = import(&name, &file, format, &topics, difficulty, session).await?;
+            let format = format.map(|format| match format {
+                FormatArg::Qti => Format::Qti,
+                FormatArg::Gift => Format::Gift,
+                FormatArg::MoodleXml => Format::MoodleXml,
+            });
+            let imported = import::read(&course, &file, format, &topics, difficulty, session).await?;
             add_imported(&course, &file, imported, dry_run, session).await
         }
         ItemCommand::Draft { course, material, count, topic, difficulty } => {
@@ -44,16 +48,14 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
         }
         ItemCommand::Release(args) => release(args, false, session).await,
         ItemCommand::Withdraw(args) => release(args, true, session).await,
-        ItemCommand::Edit { item, file, regrade, lower } => {
-            edit(&item, file.as_deref(), (regrade, lower), session).await
-        }
+        ItemCommand::Edit { item, file, regrade, lower } => edit(&item, file.as_deref(), regrade, lower, session).await,
         ItemCommand::Archive { item } => archive(&item, true, session).await,
         ItemCommand::Restore { item } => archive(&item, false, session).await,
     }
 }
 
 async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Result<()> {
-    let items = pages::all(session, |page_token| v1::ListItemsRequest {
+    let questions = Questions(v1::ListItemsRequest {
         course: course.to_string(),
         topic: filter.topic.clone(),
         difficulty: filter.difficulty,
@@ -62,17 +64,16 @@ async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Res
         archived: filter.archived,
         practice: filter.practice,
         drafted: filter.drafted,
-        page_token,
         ..Default::default()
-    })
-    .await?;
+    });
+    let items = questions.run(session).await?;
     let value = json::list("items", items.iter().map(quiz_json::item).collect());
     session.show(value, || {
         let rows = items.iter().map(|item| {
             let content = item.content.clone().unwrap_or_default();
             vec![
                 item.number.to_string(),
-                kind_name(content.kind()).replace('_', " "),
+                kind_label(&content),
                 first_line(&content.prompt),
                 content.topics.join(", "),
                 content.difficulty.to_string(),
@@ -83,11 +84,6 @@ async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Res
             [keep("question"), keep("kind"), cut("text"), spare("topics"), spare("difficulty"), keep("points")];
         text::table(&columns, rows, "No questions match. To add some, use `question create` or `question import`.")
     })
-}
-
-/// Returns the first line of a question's prompt, sanitized for the terminal.
-pub fn first_line(prompt: &str) -> String {
-    text::clean(prompt.lines().next().unwrap_or_default())
 }
 
 async fn get(item: &NumberedArg, version: u32, session: &Session) -> Result<v1::Item> {
@@ -101,76 +97,6 @@ fn number(item: &NumberedArg) -> Result<u32> {
 
 fn read_items(file: &Path, text: &str) -> Result<Vec<v1::ItemContent>> {
     lectern_items::read_items(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
-}
-
-/// Reads questions from a file that another system exported, and sets `topics` and `difficulty` on every question.
-///
-/// The server validates the questions and returns them as the question bank would store them. Nothing is saved yet.
-/// Rejected questions are skipped with a note.
-pub async fn import(
-    course: &str,
-    file: &Path,
-    format: Option<FormatArg>,
-    topics: &[String],
-    difficulty: u32,
-    session: &Session,
-) -> Result<Imported> {
-    let format = format.map(|format| match format {
-        FormatArg::Qti => Format::Qti,
-        FormatArg::Gift => Format::Gift,
-        FormatArg::MoodleXml => Format::MoodleXml,
-    });
-    let read = if file == Path::new("-") {
-        read_question_bytes(&input::read_bytes(file)?, format)
-    } else {
-        // Avoid loading the whole file: a course export can be large, and questions are a small part of it.
-        read_questions(open_regular(file).map_err(|error| Error::io(file, error))?, format)
-    };
-    let mut imported = read.map_err(|problem| Error::local_file(format!("{}: {}", file.display(), problem.message)))?;
-    for question in &mut imported.questions {
-        question.content.topics.extend_from_slice(topics);
-        question.content.difficulty = difficulty;
-    }
-    while !imported.questions.is_empty() {
-        let items: Vec<v1::ItemContent> = imported.questions.iter().map(|question| question.content.clone()).collect();
-        match session.call(v1::CheckItemsRequest { course: course.to_owned(), items }).await {
-            Ok(checked) => {
-                for (question, content) in imported.questions.iter_mut().zip(checked.items) {
-                    let has_weights = |item: &v1::ItemContent| item.options.iter().any(|option| option.weight != 0);
-                    if has_weights(&question.content) && !has_weights(&content) {
-                        let message = "the options' weights were left out, because the server is not upgraded yet";
-                        let location = question.location.clone();
-                        imported.notes.push(Note { location, message: message.into(), left_out: 0 });
-                    }
-                    question.content = content;
-                }
-                break;
-            }
-            Err(error) => skip_rejected(&mut imported, error)?,
-        }
-    }
-    Ok(imported)
-}
-
-/// Removes from `imported` the questions that the server rejected with `error`, and adds a note for each. Returns
-/// `error` if that error doesn't identify any question.
-fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
-    let parse_index = |location: &str| location.strip_prefix("line ")?.parse::<usize>().ok()?.checked_sub(1);
-    let refused: BTreeMap<usize, String> = match &error {
-        Error::Refused { reason, rows, .. } if reason == "BAD_ROWS" => {
-            rows.iter().filter_map(|row| Some((parse_index(&row.location)?, row.message.clone()))).collect()
-        }
-        Error::Refused { reason, message, .. } if reason == "INVALID_ARGUMENT" && imported.questions.len() == 1 => {
-            BTreeMap::from([(0, message.clone())])
-        }
-        _ => BTreeMap::new(),
-    };
-    let count = imported.questions.len();
-    for (index, why) in refused.into_iter().rev().filter(|(index, _)| *index < count) {
-        let location = imported.questions.remove(index).location;
-        imported.notes.push(Note { location, message: format!("a question was left out: {why}"), left_out: 1 });
-    }
-    if imported.questions.len() < count { Ok(()) } else { Err(error) }
 }
 
 /// Adds imported questions to the question bank. A dry run only prints them. In both cases, also prints the import's
@@ -217,7 +143,7 @@ async fn add_imported(
         return session.show(value, || format!("# {count} would be added{skipped_suffix}. Nothing was changed."));
     }
     print_notes();
-    let added = session.call(v1::CreateItemsRequest { course: course.to_string(), items, drafted: false }).await?;
+    let added = super::add(course, items).apply(session).await?;
     let value = json!({ "first": added.first_number, "count": added.count, "left_out": left_out });
     session.show(value, || format!("{}{skipped_suffix}.", added_message(course, added)))
 }
@@ -243,12 +169,12 @@ async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, ses
             format!("{}\n# {count} would be added. Nothing was changed.", lectern_items::write_items(&checked))
         });
     }
-    let added = session.call(v1::CreateItemsRequest { course: course.to_string(), items, drafted: false }).await?;
+    let added = super::add(course, items).apply(session).await?;
     let value = json!({ "first": added.first_number, "count": added.count });
     session.show(value, || format!("{}.", added_message(course, added)))
 }
 
-async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: (bool, bool), session: &Session) -> Result<()> {
+async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: bool, lower: bool, session: &Session) -> Result<()> {
     let before = get(item, 0, session).await?;
     let name = file.unwrap_or(Path::new("the edited text"));
     let text = if let Some(file) = file {
@@ -264,15 +190,8 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, regrade: (bool, bool), se
     if Some(&content) == before.content.as_ref() {
         return session.show(json!({ "version": before.version }), || format!("{item} is unchanged."));
     }
-    let request = v1::UpdateItemRequest {
-        course: item.course.clone(),
-        number: number(item)?,
-        content: Some(content),
-        version: before.version,
-    };
-    let response = session.call(request.clone()).await?;
-    let is_regraded = rule_change::command::offer_regrade(&request, &response, regrade, session).await?;
-    let v1::UpdateItemResponse { version, old_key_quizzes } = response;
+    let update = Update { regrade, lower, ..Update::new(&item.course, &before, content) };
+    let Updated { version, old_key_quizzes, is_regraded } = update.apply(session).await?;
     let value = json!({ "version": version, "old_key_quizzes": old_key_quizzes, "regraded": is_regraded });
     session.show(value, || {
         let regraded = if is_regraded { format!(" Regraded {}.", old_key_quizzes.join(", ")) } else { String::new() };
@@ -288,7 +207,7 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
     let mut numbers = Vec::new();
     while let Some(item) = drafting.next().await? {
         let prompt = first_line(&item.prompt);
-        let add = v1::CreateItemsRequest { course: request.course.clone(), items: vec![item], drafted: true };
+        let add = v1::CreateItemsRequest { drafted: true, ..super::add(&request.course, vec![item]) };
         let number = session.call(add).await?.first_number;
         output::note(&format!("{number}  {prompt}"));
         numbers.push(number);
@@ -306,20 +225,14 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
 async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result<()> {
     let ReleaseArgs { course, mut items, topic } = args;
     if let Some(topic) = topic {
-        let topic_items = pages::all(session, |page_token| v1::ListItemsRequest {
-            course: course.to_string(),
-            topic: topic.clone(),
-            page_token,
-            ..Default::default()
-        })
-        .await?;
-        items.extend(topic_items.iter().map(|item| item.number));
+        let filter = v1::ListItemsRequest { course: course.to_string(), topic: topic.clone(), ..Default::default() };
+        items.extend(Questions(filter).run(session).await?.iter().map(|item| item.number));
         if items.is_empty() {
             let message = format!("{course} has no question on `{topic}`");
             return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
         }
     }
-    let response = session.call(v1::ReleaseItemsRequest { course: course.to_string(), items, withdraw }).await?;
+    let response = super::release(&course, items, withdraw).apply(session).await?;
     let held: Vec<_> =
         response.held_back.iter().map(|it| json!({ "item": it.item, "quiz": it.assignment_slug })).collect();
     session.show(json!({ "released": response.released, "held_back": held }), || {
@@ -338,8 +251,7 @@ async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result
 }
 
 async fn archive(item: &NumberedArg, archived: bool, session: &Session) -> Result<()> {
-    let request = v1::ArchiveItemRequest { course: item.course.clone(), number: number(item)?, archived };
-    session.call(request).await?;
+    super::archive(&item.course, number(item)?, archived).apply(session).await?;
     session.show(json!({ "item": item.number, "archived": archived }), || {
         if archived { format!("Archived {item}.") } else { format!("Restored {item}.") }
     })

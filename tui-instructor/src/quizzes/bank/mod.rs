@@ -2,5 +2,162 @@
 
 pub mod args;
 pub mod command;
+pub mod form;
+mod import;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use lectern_items::kind_name;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Change, Error, Query, Result, Session};
+
+use crate::rule_change;
+use crate::rule_change::{Answer, ConsentArgs, Question};
+
+/// The numbers of the questions that are selected for a new quiz, in order of selection.
+pub type SelectedQuestions = Rc<RefCell<Vec<u32>>>;
+
+/// A part of the question bank.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shelf {
+    /// The questions that quizzes can use.
+    Active,
+    /// The archived questions.
+    Archive,
+    /// The questions that a language model drafted, and that nobody has approved yet.
+    Drafts,
+}
+
+/// The questions that match a filter.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Questions(v1::ListItemsRequest);
+
+impl Questions {
+    /// Creates the query for one part of a course's question bank.
+    pub fn on(shelf: Shelf, course: &str) -> Self {
+        let archived = shelf == Shelf::Archive;
+        let drafted = shelf == Shelf::Drafts;
+        Self(v1::ListItemsRequest { course: course.into(), archived, drafted, ..Default::default() })
+    }
+}
+
+impl Query for Questions {
+    type Output = Vec<v1::Item>;
+    const EVENTS: &[EventKind] = &[EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(self.0.clone()).await
+    }
+}
+
+/// Builds the request that adds questions.
+pub fn add(course: &str, items: Vec<v1::ItemContent>) -> v1::CreateItemsRequest {
+    v1::CreateItemsRequest { course: course.into(), items, drafted: false }
+}
+
+/// Builds the request that archives or restores a question. For a draft, that declines or approves it.
+fn archive(course: &str, number: u32, archived: bool) -> v1::ArchiveItemRequest {
+    v1::ArchiveItemRequest { course: course.into(), number, archived }
+}
+
+/// Builds the request that releases questions for practice, or withdraws them.
+fn release(course: &str, items: Vec<u32>, withdraw: bool) -> v1::ReleaseItemsRequest {
+    v1::ReleaseItemsRequest { course: course.into(), items, withdraw }
+}
+
+/// Saves a new version of a question. If that corrects the answer key, offers to regrade the quizzes that used it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Update {
+    request: v1::UpdateItemRequest,
+    /// Whether to regrade without asking.
+    regrade: bool,
+    /// Whether the regrade may lower posted grades without asking.
+    lower: bool,
+}
+
+/// The result of an [`Update`].
+#[derive(Debug, Default)]
+pub struct Updated {
+    version: u32,
+    /// The quizzes with attempts that were scored by the old answer key.
+    old_key_quizzes: Vec<String>,
+    is_regraded: bool,
+}
+
+impl Update {
+    /// Creates the change that gives `item` new content.
+    pub fn new(course: &str, item: &v1::Item, content: v1::ItemContent) -> Self {
+        let request = v1::UpdateItemRequest {
+            course: course.into(),
+            number: item.number,
+            content: Some(content),
+            version: item.version,
+        };
+        Self { request, regrade: false, lower: false }
+    }
+
+    /// Returns true if the quizzes were regraded.
+    async fn offer_regrade(&self, response: &v1::UpdateItemResponse, session: &Session) -> Result<bool> {
+        let quizzes = &response.old_key_quizzes;
+        let consent = ConsentArgs { lower: self.lower, ..ConsentArgs::default() };
+        if self.regrade || rule_change::user(consent, session).ask(Question::regrade(quizzes)).await? == Answer::Yes {
+            return match rule_change::apply_all(regrades(&self.request, response), consent, false, session).await {
+                // On a screen, cancelling is an error. Here it only declines the regrade, since the question is saved.
+                Err(Error::Usage { .. }) if session.screen().is_some() => Ok(false),
+                regraded => Ok(regraded?.is_some()),
+            };
+        }
+        if !session.is_json() {
+            let v1::UpdateItemRequest { course, number, .. } = &self.request;
+            for quiz in quizzes {
+                session.note(&format!(
+                    "Attempts in {quiz} were scored by the old answer key. To regrade them: quiz regrade {course}/{quiz} \
+                     {number} --new-key --reason TEXT"
+                ));
+            }
+        }
+        Ok(false)
+    }
+}
+
+impl Change for Update {
+    type Output = Updated;
+
+    async fn apply(self, session: &Session) -> Result<Updated> {
+        let response = session.call(self.request.clone()).await?;
+        let is_regraded = !response.old_key_quizzes.is_empty() && self.offer_regrade(&response, session).await?;
+        Ok(Updated { version: response.version, old_key_quizzes: response.old_key_quizzes, is_regraded })
+    }
+}
+
+/// Returns a regrade request for each quiz that was scored with the updated question's old answer key.
+fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -> Vec<v1::RegradeItemRequest> {
+    let regrade = |quiz: &String| v1::RegradeItemRequest {
+        course: update.course.clone(),
+        assignment: quiz.clone(),
+        regrade: Some(v1::ItemRegrade {
+            item: update.number,
+            rule: v1::RegradeRule::NewKey.into(),
+            version: response.version,
+            ..Default::default()
+        }),
+        reason: "the answer key was corrected".into(),
+        ..Default::default()
+    };
+    response.old_key_quizzes.iter().map(regrade).collect()
+}
+
+/// Names a question's kind, such as `short text`.
+fn kind_label(content: &v1::ItemContent) -> String {
+    kind_name(content.kind()).replace('_', " ")
+}

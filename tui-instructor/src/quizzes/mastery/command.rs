@@ -4,12 +4,13 @@ use lectern_cli::json;
 use lectern_cli::quizzes::practice;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session};
+use lectern_session::{Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
 
-use crate::quizzes::mastery::args::MasteryCommand;
+use super::args::MasteryCommand;
+use super::{NO_TOPICS, Topics};
 
 pub async fn run(command: MasteryCommand, session: &Session) -> Result<()> {
     match command {
@@ -19,7 +20,7 @@ pub async fn run(command: MasteryCommand, session: &Session) -> Result<()> {
 }
 
 async fn map(course: &CourseArg, session: &Session) -> Result<()> {
-    let topics = session.call(v1::GetTopicMapRequest { course: course.to_string() }).await?.topics;
+    let topics = Topics { course: course.to_string() }.run(session).await?;
     session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
         let rows = topics.iter().map(|topic| {
             let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent} %"));
@@ -35,7 +36,7 @@ async fn map(course: &CourseArg, session: &Session) -> Result<()> {
             ]
         });
         let columns = [cut("topic"), keep("mean"), keep("struggling"), spare("secure"), spare("right answers")];
-        text::table(&columns, rows, "No data yet. It comes from quizzes and practice.")
+        text::table(&columns, rows, NO_TOPICS)
     })
 }
 

@@ -1,41 +1,45 @@
 //! The list of a course's topics, starting with those that students find hardest.
 
-use lectern_proto::v1::{self, TopicStanding};
+use lectern_proto::v1::TopicStanding;
+use lectern_session::Query;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
 
 use super::keys::TOPICS_SCOPE;
-use crate::app::effects::{Effect, Message, Read};
-use crate::legacy::listing::{Listing, Rows};
+use super::{NO_TOPICS, Topics};
+use crate::app::{Instructor, Rows};
 
 /// The width of a topic's bar, in cells.
 const BAR_WIDTH: usize = 12;
 
-/// The list of a course's topics, with the students' results in each.
-pub struct Topics {
-    /// The course's slug.
-    pub course: String,
+/// Returns the screen that lists a course's topics.
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned() })
 }
 
-impl Listing for Topics {
-    type Row = TopicStanding;
-    type Value = Vec<TopicStanding>;
+struct List {
+    course: String,
+}
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Quiz];
-    const ROW_ACTIONS: &'static [Action] = &[];
+impl Listing<Instructor> for List {
+    type Row = TopicStanding;
+    type Query = Topics;
+
+    const ROW_ACTIONS: &[Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &TOPICS_SCOPE
     }
 
     fn list(&self) -> Rows<Self> {
-        let empty = "No data yet. It comes from quizzes and practice.";
-        List::new(Table::new(columns(), |it: &TopicStanding| it.topic.clone(), empty), "the topics")
+        let table = Table::new(columns(), |it: &TopicStanding| it.topic.clone(), NO_TOPICS);
+        LiveTable::new(Topics { course: self.course.clone() }, table, "the topics")
     }
 
     fn title(&self) -> String {
@@ -44,18 +48,6 @@ impl Listing for Topics {
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
         "Difficult topics".into()
-    }
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Topics(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Topics(topics) = message { Some(topics) } else { None }
     }
 }
 

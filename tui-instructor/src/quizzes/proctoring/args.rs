@@ -1,8 +1,9 @@
 //! Arguments of the `quiz` subcommands for a running quiz or exam.
 
 use clap::{Args, Subcommand};
-use lectern_session::args::{AssignmentRef, duration};
+use lectern_session::args::AssignmentRef;
 
+use super::parse_minutes;
 use crate::app::cli::ReasonArg;
 
 /// The students that a subcommand is for. Exactly one of these options is required.
@@ -63,25 +64,4 @@ pub enum ProctorCommand {
         #[command(flatten)]
         reason: ReasonArg,
     },
-}
-
-/// Parses a length of time, and returns it in seconds. A bare number means minutes.
-pub fn parse_minutes(text: &str) -> Result<u32, String> {
-    let text = text.trim();
-    let with_unit = if text.bytes().all(|byte| byte.is_ascii_digit()) { format!("{text}m") } else { text.to_owned() };
-    let seconds = duration(&with_unit).ok().and_then(|length| u32::try_from(length.as_secs()).ok());
-    seconds
-        .filter(|seconds| *seconds > 0)
-        .ok_or_else(|| format!("`{text}` is not a length of time; write 90s, 10m or 1h"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::parse_minutes;
-
-    #[test]
-    fn bare_number_means_minutes() {
-        assert_eq!(["10", "90s", "1h"].map(parse_minutes), [Ok(600), Ok(90), Ok(3600)]);
-        assert!(["", "0", "-5", "soon", "99999999999"].map(parse_minutes).iter().all(Result::is_err));
-    }
 }

@@ -2,5 +2,150 @@
 
 pub mod args;
 pub mod command;
+pub mod form;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1;
+use lectern_proto::v1::{EventKind, ExamineeState};
+use lectern_session::args::{AssignmentRef, duration};
+use lectern_session::pages::PAGE_SIZE;
+use lectern_session::{Query, Result, Session};
+use lectern_text as text;
+
+/// The students of a quiz by name, with the state of their attempts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Examinees {
+    /// The assignment.
+    pub hw: AssignmentRef,
+    /// The only section to list, or an empty string for all.
+    pub section: String,
+}
+
+impl Query for Examinees {
+    type Output = v1::ListExamineesResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.hw.clone();
+        let request = v1::ListExamineesRequest {
+            course,
+            assignment,
+            section: self.section.clone(),
+            page_size: PAGE_SIZE,
+            page_token: String::new(),
+        };
+        let mut all = session.call(request.clone()).await?;
+        while !all.next_page_token.is_empty() {
+            let page =
+                session.call(v1::ListExamineesRequest { page_token: all.next_page_token, ..request.clone() }).await?;
+            all = v1::ListExamineesResponse { examinees: [all.examinees, page.examinees].concat(), ..page };
+        }
+        all.examinees.sort_by_cached_key(|it| it.student.as_ref().map(|student| student.name.to_lowercase()));
+        Ok(all)
+    }
+}
+
+const NO_EXAMINEES: &str = "No students have this quiz.";
+
+/// Builds the request that gives running attempts more time.
+fn add_time(quiz: &AssignmentRef, whom: v1::ExamineeSelection, seconds: u32, reason: String) -> v1::AddQuizTimeRequest {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    v1::AddQuizTimeRequest { course, assignment, selection: Some(whom), seconds, reason }
+}
+
+/// Builds the request that reopens attempts. With 0 seconds, each gets the time that it had left.
+fn reopen(
+    quiz: &AssignmentRef,
+    whom: v1::ExamineeSelection,
+    seconds: u32,
+    reason: String,
+) -> v1::ReopenQuizAttemptsRequest {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    v1::ReopenQuizAttemptsRequest { course, assignment, selection: Some(whom), seconds, reason }
+}
+
+/// Parses a length of time, and returns it in seconds. A bare number means minutes.
+pub fn parse_minutes(text: &str) -> std::result::Result<u32, String> {
+    let text = text.trim();
+    let with_unit = if text.bytes().all(|byte| byte.is_ascii_digit()) { format!("{text}m") } else { text.to_owned() };
+    let seconds = duration(&with_unit).ok().and_then(|length| u32::try_from(length.as_secs()).ok());
+    seconds
+        .filter(|seconds| *seconds > 0)
+        .ok_or_else(|| format!("`{text}` is not a length of time; write 90s, 10m or 1h"))
+}
+
+/// Returns true if the student's latest attempt has ended.
+fn has_ended(examinee: &v1::Examinee) -> bool {
+    matches!(examinee.state(), ExamineeState::Submitted | ExamineeState::TimedOut)
+}
+
+/// Returns a label for a student's progress in a quiz, such as `not started`.
+fn state(examinee: &v1::Examinee) -> &'static str {
+    match examinee.state() {
+        ExamineeState::InProgress if examinee.reopened => "reopened",
+        ExamineeState::InProgress => "under way",
+        ExamineeState::Submitted => "submitted",
+        ExamineeState::TimedOut => "time ran out",
+        ExamineeState::Excused => "excused",
+        ExamineeState::NotStarted | ExamineeState::Unspecified => "not started",
+    }
+}
+
+/// Returns the milliseconds left in a quiz attempt, or `None` if it isn't in progress or has no end time.
+fn left_ms(examinee: &v1::Examinee, now_ms: i64) -> Option<i64> {
+    examinee.ends_at_ms.filter(|_| examinee.state() == ExamineeState::InProgress).map(|end| (end - now_ms).max(0))
+}
+
+/// Formats the time left, such as `1:05:09` or `4:30`.
+fn time_left(examinee: &v1::Examinee, now_ms: i64) -> String {
+    match left_ms(examinee, now_ms).map(|ms| (ms + 999) / 1000) {
+        Some(seconds) if seconds >= 3600 => format!("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60),
+        Some(seconds) => format!("{}:{:02}", seconds / 60, seconds % 60),
+        None if examinee.state() == ExamineeState::InProgress => "no end".into(),
+        None => String::new(),
+    }
+}
+
+/// Formats the number of answers, such as `3/10`.
+fn answered(examinee: &v1::Examinee) -> String {
+    if examinee.attempt == 0 {
+        return String::new();
+    }
+    format!("{}/{}", examinee.questions_answered, examinee.questions_total)
+}
+
+/// Formats the time that was added, such as `+10 min`.
+fn added(examinee: &v1::Examinee) -> String {
+    match examinee.added_seconds {
+        0 => String::new(),
+        seconds if seconds % 60 == 0 => format!("+{} min", seconds / 60),
+        seconds => format!("+{seconds} s"),
+    }
+}
+
+/// Summarizes the students' progress in a quiz, such as `12 under way, 3 finished, 2 not started`.
+fn summary<'a>(examinees: impl Iterator<Item = &'a v1::Examinee>) -> String {
+    let (mut running, mut ended, mut waiting) = (0, 0, 0);
+    for examinee in examinees {
+        running += u32::from(examinee.state() == ExamineeState::InProgress);
+        ended += u32::from(has_ended(examinee));
+        waiting += u32::from(examinee.state() == ExamineeState::NotStarted);
+    }
+    format!("{running} under way, {ended} finished, {waiting} not started")
+}
+
+/// Returns the message after reopening attempts. It warns if students may already have seen their results.
+fn describe_reopening(examinees: &[v1::Examinee]) -> String {
+    let reopened = format!("Reopened {}. The time is running.", text::count(examinees.len(), "attempt", "attempts"));
+    match examinees.iter().filter(|it| it.sees_results).count() {
+        0 => reopened,
+        count => format!("{reopened} {} could see their results.", text::count(count, "student", "students")),
+    }
+}

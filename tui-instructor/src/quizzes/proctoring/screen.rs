@@ -1,34 +1,26 @@
 //! The live view of a quiz or exam: who has started, and their time left. Staff add time and reopen attempts here.
 
-use lectern_client::WatchItem;
 use lectern_proto::v1::{self, ExamineeSelection, ExamineeState};
-use lectern_text::span;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
-use lectern_tui_kit::program::concerns;
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::LiveData;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Restriction, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{ADD_TIME, ADD_TIME_FOR_ALL, ANNOUNCE_DURING_QUIZ, LIVE_QUIZ_SCOPE, REOPEN, REOPEN_ALL};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::legacy::section_filter::{next_name, with_section};
-use crate::quizzes::proctoring::args::parse_minutes;
-use crate::quizzes::proctoring::command::{
-    added, answered, describe_reopening, has_ended, left_ms, state, summary, time_left,
-};
-use crate::ui::fields::reason;
+use super::{Examinees, NO_EXAMINEES, added, answered, form, has_ended, left_ms, state, summary, time_left};
+use crate::app::effects::{Effect, Message};
+use crate::app::{Cx, Instructor, Model};
 use crate::ui::keys::SECTION_FILTER;
 use crate::ui::labels;
+use crate::ui::section_filter::{next_name, with_section};
 
 /// A student's remaining time is highlighted once it drops below this many milliseconds.
 const LITTLE_TIME_MS: i64 = 5 * 60 * 1000;
@@ -36,7 +28,7 @@ const LITTLE_TIME_MS: i64 = 5 * 60 * 1000;
 /// Lists the students of a quiz with the state of their attempts.
 pub struct LiveQuizScreen {
     hw: AssignmentRef,
-    list: List<v1::Examinee, v1::ListExamineesResponse>,
+    list: LiveTable<Examinees, v1::Examinee>,
     section: Option<String>,
 }
 
@@ -44,13 +36,12 @@ impl LiveQuizScreen {
     /// Creates the screen for a quiz.
     pub fn new(hw: AssignmentRef) -> Self {
         let username = |it: &v1::Examinee| labels::username(it.student.as_ref());
-        let table = Table::new(columns(), username, "No students have this quiz.").extra_filter_text(username);
-        let list = List::with_rows(table, "the students", |all: &v1::ListExamineesResponse| all.examinees.clone());
+        let table = Table::new(columns(), username, NO_EXAMINEES).extra_filter_text(username);
+        let list =
+            LiveTable::with_rows(Examinees { hw: hw.clone(), section: String::new() }, table, "the students", |all| {
+                all.examinees.clone()
+            });
         Self { hw, list, section: None }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::Examinees(self.hw.clone())));
     }
 
     /// Returns all students in the shown section, including those hidden by the text filter.
@@ -63,7 +54,7 @@ impl LiveQuizScreen {
         self.section = next_name(self.list.table().rows().iter().flat_map(|it| &it.sections), self.section.as_ref());
         let restriction =
             |name: String| -> Restriction<v1::Examinee> { Box::new(move |it| it.sections.contains(&name)) };
-        self.list.restrict(self.section.clone().map(restriction));
+        self.list.table_mut().restrict(self.section.clone().map(restriction));
     }
 
     /// Returns the students that an action applies to, and a label for them. This is the student under the cursor,
@@ -104,29 +95,38 @@ impl Screen<Instructor> for LiveQuizScreen {
         }
     }
 
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
+    }
+
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
         // Poll, because the cluster sends staff no event when a student saves an answer or an outage ends.
         cx.request(Effect::Poll);
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.list.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             ADD_TIME | ADD_TIME_FOR_ALL => {
-                cx.push(add_time_form(&self.hw, self.selection(*action == ADD_TIME_FOR_ALL)));
+                let (selection, name) = self.selection(*action == ADD_TIME_FOR_ALL);
+                cx.push(form::add_time(&self.hw, selection, &name));
             }
-            REOPEN => {
-                let sees_results = self.list.selected().is_some_and(|it| it.sees_results);
-                cx.push(reopen_form(&self.hw, self.selection(false), sees_results));
+            REOPEN | REOPEN_ALL => {
+                let is_for_room = *action == REOPEN_ALL;
+                let sees_results = |it: &v1::Examinee| it.sees_results;
+                let warns = if is_for_room {
+                    self.room().any(sees_results)
+                } else {
+                    self.list.selected().is_some_and(sees_results)
+                };
+                let (selection, name) = self.selection(is_for_room);
+                cx.push(form::reopen(&self.hw, selection, &name, warns));
             }
-            REOPEN_ALL => cx.push(reopen_form(&self.hw, self.selection(true), self.room().any(|it| it.sees_results))),
-            ANNOUNCE_DURING_QUIZ => cx.push(announcement_form(&self.hw, self.section.clone(), cx.model)),
+            ANNOUNCE_DURING_QUIZ => cx.push(form::announcement(&self.hw, self.section.clone(), cx.model)),
             SECTION_FILTER => self.select_next_section(),
-            REFRESH => self.load(cx),
             _ => return self.list.act(action),
         }
         true
@@ -140,27 +140,16 @@ impl Screen<Instructor> for LiveQuizScreen {
         Some(&mut self.list)
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Examinees(result) => {
-                if let Some(loaded) = self.list.finish(request, result) {
-                    cx.set_cluster_time(loaded.now_ms);
-                }
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Paused => {
-                self.load(cx);
-                cx.request(Effect::Poll);
-            }
-            _ => {}
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        if let Some(loaded) = self.list.live().arrived() {
+            cx.set_cluster_time(loaded.now_ms);
         }
     }
 
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        if concerns(change, cx.model.course_id(&self.hw.course), &[v1::EventKind::Assignment, v1::EventKind::Quiz]) {
-            self.load(cx);
+    fn received(&mut self, _request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if matches!(message, Message::Paused) {
+            self.list.live().reload();
+            cx.request(Effect::Poll);
         }
     }
 
@@ -174,76 +163,6 @@ impl Screen<Instructor> for LiveQuizScreen {
         let below = canvas.header(inner, counts);
         self.list.view(below, canvas);
     }
-}
-
-/// Builds the form that sends one line to the students who are taking a quiz. The quiz's title becomes the
-/// announcement's.
-pub fn announcement_form(hw: &AssignmentRef, section: Option<String>, model: &Model) -> FormScreen {
-    let assignments = model.cache.assignments.get(&hw.course).into_iter().flatten();
-    let settings = assignments.filter(|it| it.slug == hw.assignment).find_map(|it| it.settings.as_ref());
-    let title = settings.map_or(&hw.assignment, |it| &it.title).clone();
-    let readers = section.as_ref().map_or_else(|| "the whole course".into(), |name| format!("the section {name}"));
-    let note = format!("Running attempts show it at once. It is an announcement, so {readers} can read it.");
-    let (course, fields) = (hw.course.clone(), Form::new([Field::text("body", "Message").required()]));
-    FormScreen::new(format!("Tell those taking {title}"), "the message", fields, move |form| {
-        let (course, title, sections) = (course.clone(), title.clone(), section.iter().cloned().collect());
-        let request = v1::CreateAnnouncementRequest { course, title, body: form.text("body"), sections };
-        Ok(Change::CreateAnnouncement(request).into())
-    })
-    .note(note)
-    .on_success(|_, cx| cx.toast(Tone::Good, "Sent. Running attempts show it above the question."))
-}
-
-fn add_time_form(hw: &AssignmentRef, (selection, name): (ExamineeSelection, String)) -> FormScreen {
-    let minutes = Field::text("time", "Minutes").required().hint("such as 10");
-    let hw = hw.clone();
-    FormScreen::new(format!("More time for {name}"), "this", Form::new([minutes, reason()]), move |form| {
-        let request = v1::AddQuizTimeRequest {
-            course: hw.course.clone(),
-            assignment: hw.assignment.clone(),
-            selection: Some(selection.clone()),
-            seconds: parse_minutes(&form.text("time")).map_err(|message| FieldError { field: "time", message })?,
-            reason: form.text("reason"),
-        };
-        Ok(Change::AddQuizTime(request).into())
-    })
-    .note("Attempts in progress get this time, even beyond the closing date.")
-    .on_success(|made, cx| {
-        if let Made::AddQuizTime(done) = made {
-            let message = match &done.examinees[..] {
-                [only] => {
-                    let left = u64::try_from(left_ms(only, done.now_ms).unwrap_or(0) / 1000).unwrap_or(0);
-                    format!("{} has {} left.", labels::name(only.student.as_ref()), span(left))
-                }
-                all => format!("{} got more time.", text::count(all.len() as u64, "student")),
-            };
-            cx.toast(Tone::Good, message);
-        }
-    })
-}
-
-fn reopen_form(hw: &AssignmentRef, (selection, name): (ExamineeSelection, String), sees_results: bool) -> FormScreen {
-    let minutes = Field::text("time", "Minutes").hint("from now; empty: the time that was left");
-    let hw = hw.clone();
-    FormScreen::new(format!("Reopen for {name}"), "this", Form::new([minutes, reason()]), move |form| {
-        let typed = form.text("time");
-        let seconds = if typed.is_empty() { Ok(0) } else { parse_minutes(&typed) };
-        let request = v1::ReopenQuizAttemptsRequest {
-            course: hw.course.clone(),
-            assignment: hw.assignment.clone(),
-            selection: Some(selection.clone()),
-            seconds: seconds.map_err(|message| FieldError { field: "time", message })?,
-            reason: form.text("reason"),
-        };
-        Ok(Change::ReopenQuizAttempts(request).into())
-    })
-    .note("The questions and answers stay. The new score replaces the earlier one.")
-    .warning(sees_results.then(|| "Results are already visible, so the correct answers may be known.".into()))
-    .on_success(|made, cx| {
-        if let Made::ReopenQuizAttempts(done) = made {
-            cx.toast(Tone::Good, describe_reopening(&done.examinees));
-        }
-    })
 }
 
 fn columns() -> Vec<Column<v1::Examinee>> {

@@ -8,20 +8,23 @@ use lectern_cli::json;
 use lectern_cli::quizzes::{quiz, quiz_json};
 use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session, input, output, pages};
+use lectern_session::{Change as _, Error, Result, Session, input, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
+use super::args::{QuizCommand, RegradeArgs};
+use super::{Create, fetch_attempts, fetch_statistics, format_share, format_two_decimals};
 use crate::assignments::assignment;
 use crate::assignments::assignment::args::SettingsArgs;
 use crate::deadlines::extensions;
-use crate::quizzes::bank::command::first_line;
-use crate::quizzes::quiz::args::{QuizCommand, RegradeArgs};
 use crate::results::groups;
 use crate::rule_change;
-use crate::rule_change::args::ConsentArgs;
+use crate::rule_change::ConsentArgs;
+use crate::ui::labels::first_line;
 use crate::ui::{dates, editor};
+
+pub use super::{default_settings, publish, set_initial_questions}; // MOVED
 
 pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
     match command {
@@ -67,118 +70,10 @@ async fn create(quiz: &AssignmentRef, file: &Path, args: &SettingsArgs, session:
     let defaults = v1::AssignmentSettings { title: quiz.assignment.clone(), published: true, ..default_settings() };
     let settings = assignment::command::apply_args(args, defaults, &dates::zone(&course.time_zone)?)?;
     let in_group = settings.group.clone();
-    show(quiz, &create_or_resume(quiz, settings, quiz_settings, session).await?, session)?;
+    let created = Create { hw: quiz.clone(), assignment: settings, quiz: quiz_settings }.apply(session).await?;
+    show(quiz, &created, session)?;
     groups::command::warn_if_uncounted(quiz, &in_group, session).await;
     Ok(())
-}
-
-/// Returns the default assignment settings for a new quiz. The title is empty, and the points are set later from the
-/// questions.
-pub fn default_settings() -> v1::AssignmentSettings {
-    v1::AssignmentSettings { submission_types: vec![v1::SubmissionType::Quiz.into()], ..Default::default() }
-}
-
-/// Creates a quiz, or finishes creating one if an earlier run was interrupted.
-///
-/// The assignment stays unpublished until its questions are set, so students never see an incomplete quiz.
-pub async fn create_or_resume(
-    quiz: &AssignmentRef,
-    settings: v1::AssignmentSettings,
-    quiz_settings: v1::QuizSettings,
-    session: &Session,
-) -> Result<v1::SetQuizResponse> {
-    let published = settings.published;
-    let hidden = v1::AssignmentSettings { published: false, ..settings };
-    if let Err(error) = assignment::command::create_with_settings(quiz, hidden.clone(), String::new(), session).await {
-        let incomplete = if error.reason() == "DUPLICATE_NAME" {
-            find_incomplete(quiz, &quiz_settings, session).await
-        } else {
-            None
-        };
-        let Some(v1::Quiz { revision, points_possible, .. }) = incomplete else { return Err(error) };
-        if revision > 0 {
-            update_assignment(quiz, |_| v1::AssignmentSettings { published, points_possible, ..hidden }, session)
-                .await?;
-            return Ok(v1::SetQuizResponse { revision, points_possible });
-        }
-        update_assignment(quiz, |_| hidden, session).await?;
-    }
-    set_initial_questions(quiz, quiz_settings, published, session).await
-}
-
-/// Returns the existing quiz with this name if an earlier run seems to have left it unfinished. A quiz looks unfinished
-/// if it has no questions yet, or if it matches `quiz_settings` but is still unpublished.
-async fn find_incomplete(
-    quiz: &AssignmentRef,
-    quiz_settings: &v1::QuizSettings,
-    session: &Session,
-) -> Option<v1::Quiz> {
-    let found = quiz::get(quiz, session).await.ok()?.quiz?;
-    let settings = lectern_cli::coursework::assignment::get(quiz, session).await.ok()?.settings?;
-    let is_match = found.settings.as_ref().is_some_and(|stored| settings_match(stored, quiz_settings));
-    (found.revision == 0 || (is_match && !settings.published)).then_some(found)
-}
-
-/// Returns true if the stored settings match the requested `quiz_settings`. Values that the request omits are ignored,
-/// because the server fills them in.
-fn settings_match(stored: &v1::QuizSettings, quiz_settings: &v1::QuizSettings) -> bool {
-    let mut quiz_settings = quiz_settings.clone();
-    for (entry, stored_entry) in
-        quiz_settings.entries.iter_mut().zip(&stored.entries).filter(|(entry, _)| entry.points == 0)
-    {
-        entry.points = stored_entry.points;
-    }
-    if quiz_settings.keep() == v1::KeepScore::Unspecified {
-        quiz_settings.keep = stored.keep;
-    }
-    quiz_settings == *stored
-}
-
-/// Sets the questions of a new quiz, then publishes the quiz if `published` is true.
-pub async fn set_initial_questions(
-    quiz: &AssignmentRef,
-    quiz_settings: v1::QuizSettings,
-    published: bool,
-    session: &Session,
-) -> Result<v1::SetQuizResponse> {
-    let response = session.call(set_request(quiz, quiz_settings, 0, String::new())).await?;
-    if published {
-        publish(quiz, session).await?;
-    }
-    Ok(response)
-}
-
-/// Publishes a quiz, which makes it visible to students.
-pub async fn publish(quiz: &AssignmentRef, session: &Session) -> Result<()> {
-    update_assignment(quiz, |settings| v1::AssignmentSettings { published: true, ..settings }, session).await
-}
-
-/// Fetches the quiz's assignment settings, passes them through `update`, and saves the result.
-async fn update_assignment(
-    quiz: &AssignmentRef,
-    update: impl FnOnce(v1::AssignmentSettings) -> v1::AssignmentSettings,
-    session: &Session,
-) -> Result<()> {
-    let current = lectern_cli::coursework::assignment::get(quiz, session).await?;
-    let request = v1::UpdateAssignmentRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        settings: current.settings.map(update),
-        revision: current.revision,
-        ..Default::default()
-    };
-    session.call(request).await.map(drop)
-}
-
-/// Builds the request that replaces a quiz's questions and rules.
-pub fn set_request(
-    quiz: &AssignmentRef,
-    settings: v1::QuizSettings,
-    base_revision: u64,
-    reason: String,
-) -> v1::SetQuizRequest {
-    let AssignmentRef { course, assignment } = quiz.clone();
-    v1::SetQuizRequest { course, assignment, settings: Some(settings), base_revision, reason, lower: false }
 }
 
 fn show(quiz: &AssignmentRef, set: &v1::SetQuizResponse, session: &Session) -> Result<()> {
@@ -207,24 +102,17 @@ async fn edit(
     let settings = read_quiz(name, &text)?;
     let limit_before = before.settings.map_or(0, |settings| settings.time_limit_seconds);
     let limit_changed = settings.time_limit_seconds != limit_before;
-    let request = set_request(quiz, settings, before.revision, reason);
-    let Some(changed) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
+    let request = super::set(quiz, settings, before.revision, reason);
+    let Some(changed) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     show(quiz, &changed, session)?;
     if limit_changed {
-        extensions::command::warn_fixed_extra_time(quiz, session).await;
+        extensions::warn_fixed_extra_time(quiz, session).await;
     }
     Ok(())
 }
 
 async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let attempts = pages::all(session, |page_token| v1::ListQuizAttemptsRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
-    let attempts = section.filter(&quiz.course, attempts, session).await?;
+    let attempts = section.filter(&quiz.course, fetch_attempts(quiz, session).await?, session).await?;
     let value = json::list("attempts", attempts.iter().map(quiz_json::attempt).collect());
     session.show(value, || {
         let rows = attempts.iter().map(|attempt| {
@@ -259,8 +147,7 @@ async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) 
 }
 
 async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
-    let request = v1::GetItemStatisticsRequest { course: quiz.course.clone(), assignment: quiz.assignment.clone() };
-    let found = session.call(request).await?;
+    let found = fetch_statistics(quiz, session).await?;
     let value = json!({
         "attempts": found.attempts, "waits_for_marking": found.waits_for_marking, "mean": format::points(found.mean),
         "points_possible": format::points(found.points_possible),
@@ -294,22 +181,6 @@ async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     })
 }
 
-/// Formats `part` as a percentage of `whole`, rounded to a whole number. Returns a dash if `whole` is 0.
-pub fn format_share(part: u32, whole: u32) -> String {
-    if whole == 0 {
-        "–".into()
-    } else {
-        format!("{} %", (u64::from(part) * 200 + u64::from(whole)) / (2 * u64::from(whole)))
-    }
-}
-
-/// Takes a value in ten-thousandths and formats it with two decimals, such as `-0.31`.
-pub fn format_two_decimals(value: i64) -> String {
-    let rounded = (value.unsigned_abs() + 50) / 100;
-    let sign = if value < 0 && rounded > 0 { "-" } else { "" };
-    format!("{sign}{}.{:02}", rounded / 100, rounded % 100)
-}
-
 async fn regrade(
     quiz: &AssignmentRef,
     item: u32,
@@ -332,39 +203,11 @@ async fn regrade(
         text: args.also_accept.clone().unwrap_or_default(),
         ..v1::ItemRegrade::default()
     };
-    let request = v1::RegradeItemRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        regrade: Some(regrade),
-        reason,
-        lower: false,
-    };
-    let Some(response) = rule_change::command::apply(request, consent, session).await? else { return Ok(()) };
+    let request = super::regrade(quiz, regrade, reason);
+    let Some(response) = rule_change::apply(request, consent, session).await? else { return Ok(()) };
     session.show(json!({ "changed": response.changed, "more": response.more }), || {
         let changed = text::count(response.changed, "attempt has", "attempts have");
         let more = if response.more { "; the others follow, and the audit trail will list them" } else { "" };
         format!("{changed} a new score{more}.")
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn percentages_and_decimals_round_half_up() {
-        assert_eq!(
-            (format_share(2, 3), format_share(1, 200), format_share(0, 0)),
-            ("67 %".into(), "1 %".into(), "–".into())
-        );
-        assert_eq!(
-            (format_two_decimals(8_571), format_two_decimals(-50), format_two_decimals(10_000)),
-            ("0.86".into(), "-0.01".into(), "1.00".into())
-        );
-    }
-
-    #[test]
-    fn rounded_zero_has_no_sign() {
-        assert_eq!(format_two_decimals(-49), "0.00");
-    }
 }

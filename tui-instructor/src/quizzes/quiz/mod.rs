@@ -2,6 +2,112 @@
 
 pub mod args;
 pub mod command;
+mod create;
 pub mod form;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::quizzes::quiz;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Query, Result, Session};
+
+pub use create::{Create, default_settings, publish, set_initial_questions};
+
+/// A quiz with its attempts and the statistics of its questions.
+#[derive(Clone, Debug, Default)]
+pub struct QuizResults {
+    pub quiz: v1::Quiz,
+    /// All students' attempts, without their questions.
+    pub attempts: Vec<v1::QuizAttempt>,
+    pub statistics: v1::GetItemStatisticsResponse,
+}
+
+/// The results of a quiz.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Results(AssignmentRef);
+
+impl Query for Results {
+    type Output = QuizResults;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok(QuizResults {
+            quiz: quiz::get(&self.0, session).await?.quiz.unwrap_or_default(),
+            statistics: fetch_statistics(&self.0, session).await?,
+            attempts: fetch_attempts(&self.0, session).await?,
+        })
+    }
+}
+
+async fn fetch_statistics(hw: &AssignmentRef, session: &Session) -> Result<v1::GetItemStatisticsResponse> {
+    let AssignmentRef { course, assignment } = hw.clone();
+    session.call(v1::GetItemStatisticsRequest { course, assignment }).await
+}
+
+async fn fetch_attempts(hw: &AssignmentRef, session: &Session) -> Result<Vec<v1::QuizAttempt>> {
+    let AssignmentRef { course, assignment } = hw.clone();
+    session.list(v1::ListQuizAttemptsRequest { course, assignment, ..Default::default() }).await
+}
+
+/// One of a student's attempts, with its questions.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Attempt {
+    hw: AssignmentRef,
+    user: String,
+    number: u32,
+}
+
+impl Query for Attempt {
+    type Output = v1::QuizAttempt;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok(quiz::attempt(&self.hw, self.number, &self.user, session).await?.0)
+    }
+}
+
+/// Returns a quiz's settings. The server stores none before the first question, so such a quiz gets the defaults.
+pub fn settings_of(quiz: &v1::Quiz) -> v1::QuizSettings {
+    quiz.settings.clone().filter(|_| quiz.revision > 0).unwrap_or_else(|| v1::QuizSettings {
+        scores: v1::ResultsWhen::AfterAttempt.into(),
+        answers: v1::ResultsWhen::AfterClose.into(),
+        shuffle_options: true,
+        ..Default::default()
+    })
+}
+
+/// Builds the request that replaces a quiz's questions and rules.
+pub fn set(quiz: &AssignmentRef, settings: v1::QuizSettings, base_revision: u64, reason: String) -> v1::SetQuizRequest {
+    let AssignmentRef { course, assignment } = quiz.clone();
+    v1::SetQuizRequest { course, assignment, settings: Some(settings), base_revision, reason, lower: false }
+}
+
+/// Builds the request that changes how a question is scored in all attempts.
+fn regrade(hw: &AssignmentRef, regrade: v1::ItemRegrade, reason: String) -> v1::RegradeItemRequest {
+    let AssignmentRef { course, assignment } = hw.clone();
+    v1::RegradeItemRequest { course, assignment, regrade: Some(regrade), reason, lower: false }
+}
+
+/// Formats `part` as a percentage of `whole`, rounded to a whole number. Returns a dash if `whole` is 0.
+fn format_share(part: u32, whole: u32) -> String {
+    if whole == 0 {
+        "–".into()
+    } else {
+        format!("{} %", (u64::from(part) * 200 + u64::from(whole)) / (2 * u64::from(whole)))
+    }
+}
+
+/// Takes a value in ten-thousandths and formats it with two decimals, such as `-0.31`.
+fn format_two_decimals(value: i64) -> String {
+    let rounded = (value.unsigned_abs() + 50) / 100;
+    let sign = if value < 0 && rounded > 0 { "-" } else { "" };
+    format!("{sign}{}.{:02}", rounded / 100, rounded % 100)
+}

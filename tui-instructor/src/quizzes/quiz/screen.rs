@@ -1,15 +1,13 @@
 //! The staff's quiz screen. It shows statistics for each question and the students' attempts, and opens the quiz's
 //! settings in the user's editor.
 
-use lectern_cli::courses::section::InSection;
 use lectern_cli::quizzes::quiz;
-use lectern_client::WatchItem;
 use lectern_items::{read_quiz, write_quiz};
 use lectern_proto::v1::{self, QuizAttemptState};
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::{KitAnswer, concerns};
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::operation::{Live, LiveData, Ticket};
+use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
@@ -19,54 +17,44 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::form;
 use super::keys::{QUIZ_SCOPE, REGRADE_ITEM, SWITCH_RESULTS};
-use crate::app::effects::{Change, Effect, Made, Message, QuizResults, Read};
-use crate::app::model::{AssignmentRef, Model, WorkRef};
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::builder;
-use crate::assignments::builder::BuilderScreen;
-use crate::legacy::section_filter::SectionFilter;
-use crate::quizzes::bank::command::first_line;
+use super::{Attempt, QuizResults, Results, form, format_share, format_two_decimals};
+use crate::app::{Cx, Instructor, Job, Model, open};
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
-use crate::quizzes::quiz::command::{format_share, format_two_decimals};
+use crate::rule_change::Reviewed;
 use crate::ui::detail::DetailScreen;
 use crate::ui::keys::{EDIT, EDIT_TOML, LIVE_QUIZ, SECTION_FILTER};
 use crate::ui::labels;
+use crate::ui::labels::first_line;
+use crate::ui::section_filter::SectionFilter;
 use crate::ui::writing::ExternalEdit;
 
 /// Shows a quiz's results, either by question or by attempt.
 pub struct QuizScreen {
     hw: AssignmentRef,
-    results: LiveQuery<QuizResults>,
+    results: Live<Results>,
     items: Table<v1::ItemStatistics>,
     attempts: Table<v1::QuizAttempt>,
     showing_attempts: bool,
-    section: SectionFilter,
+    section: SectionFilter<v1::QuizAttempt>,
     settings: ExternalEdit<v1::Quiz>,
-    /// The in-flight request for an attempt. The attempt opens when the response arrives.
-    attempt_request: Option<RequestId>,
-    change: ConfirmedChange<Change>,
+    /// The attempt that opens once it has loaded.
+    attempt: Ticket<v1::QuizAttempt>,
 }
 
 impl QuizScreen {
     /// Creates the screen for the quiz with the given course and assignment slugs.
     pub fn new(hw: AssignmentRef) -> Self {
         Self {
-            hw,
-            results: LiveQuery::default(),
+            results: Live::new(Results(hw.clone())),
             items: questions_table(),
             attempts: attempts_table(),
             showing_attempts: false,
-            section: SectionFilter::default(),
+            section: SectionFilter::new(&hw.course),
             settings: ExternalEdit::default(),
-            attempt_request: None,
-            change: ConfirmedChange::default(),
+            attempt: Ticket::default(),
+            hw,
         }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.results.load(cx, Effect::Read(Read::Quiz(self.hw.clone())));
     }
 
     fn table(&mut self) -> &mut dyn Part {
@@ -76,8 +64,8 @@ impl QuizScreen {
     /// Requests the selected attempt and its questions. The attempt opens when the response arrives.
     fn open(&mut self, cx: &mut Cx<'_>) {
         if let Some(selected) = self.attempts.selected() {
-            let work = WorkRef { hw: self.hw.clone(), user: labels::username(selected.student.as_ref()) };
-            self.attempt_request = Some(cx.request(Effect::Read(Read::QuizAttempt(work, selected.attempt))));
+            let user = labels::username(selected.student.as_ref());
+            self.attempt = cx.fetch(Attempt { hw: self.hw.clone(), user, number: selected.attempt });
         }
     }
 
@@ -94,24 +82,6 @@ impl QuizScreen {
             format!("{help}{}", write_quiz(&quiz.settings.clone().unwrap_or_default()))
         };
         self.settings.open(results.quiz.clone(), text_of, cx);
-    }
-
-    fn save_edited(&mut self, quiz: v1::Quiz, text: String, cx: &mut Cx<'_>) {
-        match read_quiz(&text) {
-            Ok(settings) if Some(&settings) == quiz.settings.as_ref() => {}
-            Ok(settings) => {
-                let request = v1::SetQuizRequest {
-                    course: self.hw.course.clone(),
-                    assignment: self.hw.assignment.clone(),
-                    settings: Some(settings),
-                    base_revision: quiz.revision,
-                    ..Default::default()
-                };
-                self.settings.keep_draft(quiz, text);
-                self.change.send(Change::SetQuiz(request), cx);
-            }
-            Err(problem) => self.settings.reject(quiz, text, &problem.to_string(), cx),
-        }
     }
 
     fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
@@ -148,7 +118,7 @@ impl Screen<Instructor> for QuizScreen {
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
             EDIT_TOML if self.results.value().is_none() => Some("The quiz is not loaded yet.".into()),
-            EDIT_TOML if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            EDIT_TOML if self.settings.is_saving() => Some("The last change is still being saved.".into()),
             OPEN if self.showing_attempts && self.attempts.selected().is_none() => {
                 Some("No attempt is selected.".into())
             }
@@ -161,27 +131,27 @@ impl Screen<Instructor> for QuizScreen {
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.results]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.results.reload();
+    }
+
+    fn saved(&mut self) {
+        self.results.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            EDIT => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::Rules)),
+            EDIT => open::builder_at_rules(&self.hw, cx),
             EDIT_TOML => self.edit(cx),
             SWITCH_RESULTS => self.showing_attempts = !self.showing_attempts,
             OPEN if self.showing_attempts => self.open(cx),
             OPEN | REGRADE_ITEM => self.regrade(cx),
-            SECTION_FILTER => {
-                self.section.select_next(&self.hw.course, cx);
-                self.attempts.restrict(self.section.restriction(InSection::is_in));
-            }
+            SECTION_FILTER => return self.section.act(action, &mut self.attempts, cx),
             LIVE_QUIZ => cx.push(LiveQuizScreen::new(self.hw.clone())),
-            REFRESH => self.load(cx),
             _ => return self.table().act(action),
         }
         true
@@ -195,61 +165,35 @@ impl Screen<Instructor> for QuizScreen {
         Some(self.table())
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if self.section.receive(request, &message, cx) {
-            return self.attempts.restrict(self.section.restriction(InSection::is_in));
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        self.section.answered(&mut self.attempts, cx);
+        self.settings.answered();
+        if let Some(results) = self.results.arrived() {
+            self.items.set_rows(results.statistics.items.clone());
+            self.attempts.set_rows(results.attempts.clone());
         }
-        match message {
-            Message::Quiz(result) => {
-                if self.results.finish(request, result.map(|it| *it))
-                    && let Some(results) = self.results.value()
-                {
-                    self.items.set_rows(results.statistics.items.clone());
-                    self.attempts.set_rows(results.attempts.clone());
-                }
-                if self.results.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::QuizAttempt(result) => {
-                if self.attempt_request.take_if(|asked| *asked == request).is_none() {
-                    return;
-                }
-                match result {
-                    Ok(attempt) => cx.push(attempt_screen(&attempt, cx.now_ms)),
-                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-                }
-            }
-            Message::Changed(result) => {
-                if let Some(Made::SetQuiz(set)) = self.change.finish(request, result.map(|made| *made), cx) {
-                    self.settings = ExternalEdit::default();
-                    cx.toast(
-                        Tone::Good,
-                        format!("The quiz is worth {}.", lectern_text::with_points(set.points_possible)),
-                    );
-                    self.load(cx);
-                }
-                self.settings.handle_failure(self.change.failure());
-            }
-            _ => {}
+        match self.attempt.take() {
+            Some(Ok(attempt)) => cx.push(attempt_screen(&attempt, cx.now_ms)),
+            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            None => {}
         }
     }
 
     fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        if let Some((quiz, text)) = self.settings.finish(request, answer, cx) {
-            self.save_edited(quiz, text, cx);
-        }
+        self.settings.finish(request, answer, cx, |before, text| {
+            let settings = read_quiz(text).map_err(|problem| problem.to_string())?;
+            if Some(&settings) == before.settings.as_ref() {
+                return Ok(None);
+            }
+            let request = super::set(&self.hw, settings, before.revision, String::new());
+            Ok(Some(Job::change(Reviewed(request), |set, cx| {
+                cx.toast(Tone::Good, format!("The quiz is worth {}.", lectern_text::with_points(set.points_possible)));
+            })))
+        });
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        self.settings.unsaved(&self.change)
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Quiz};
-        if concerns(change, cx.model.course_id(&self.hw.course), &[Assignment, Quiz]) {
-            self.load(cx);
-        }
+        self.settings.unsaved()
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

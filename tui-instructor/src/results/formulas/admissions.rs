@@ -14,8 +14,7 @@ use super::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::app::effects::{Effect, Message, Read};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Cx;
-use crate::deadlines::extensions::screen::Overrides;
-use crate::legacy::listing::{Listing, Rows, screen_of};
+use crate::legacy::listing::{Listing, Rows};
 use crate::ui::labels;
 
 /// Lists all students, and whether each may take the assignment.
@@ -83,7 +82,7 @@ impl Listing for Admissions {
 
     fn act(&mut self, action: &Action, _rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         if *action == WAIVE_PREREQUISITE {
-            cx.push(screen_of(Overrides { hw: self.hw.clone() }));
+            cx.push(crate::deadlines::extensions::screen::list(&self.hw));
         }
         *action == WAIVE_PREREQUISITE
     }

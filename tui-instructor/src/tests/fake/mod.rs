@@ -17,9 +17,8 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
-use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
-use crate::app::model::{AssignmentRef, WorkRef};
-use crate::assignments::builder::blueprint::Blueprint;
+use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, Read, Work};
+use crate::app::model::WorkRef;
 use crate::autograding::command::RerunStatus;
 use crate::grading::marking::grade_drafts::Drafts;
 use crate::grading::similar::Comparison;
@@ -76,13 +75,29 @@ pub struct Fake {
     pub check: Option<v1::Check>,
     /// If set, a notebook that replaces the Python file in every submission.
     pub notebook: Option<Notebook>,
+    /// The tests that the builder saved last.
+    pub written_tests: Option<crate::assignments::blueprint::WriteTests>,
 }
 
 /// An operation that waits for the fake cluster's answer.
 pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
 
 /// Each feature's tests answer that feature's operations.
-const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
+const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
+    shared_queries,
+    crate::people::join_codes::tests::answer,
+    crate::assignments::attendance::tests::answer,
+    crate::assignments::builder::tests::answer,
+    crate::deadlines::extensions::tests::answer,
+    crate::deadlines::late_rules::tests::answer,
+    crate::deadlines::late_work::tests::answer,
+    crate::deadlines::outages::tests::answer,
+    crate::grading::rubrics::tests::answer,
+    crate::quizzes::bank::tests::answer,
+    crate::quizzes::mastery::tests::answer,
+    crate::quizzes::proctoring::tests::answer,
+    crate::quizzes::quiz::tests::answer,
+];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.change(|file: &crate::ui::private_files::SaveFile| file.path.clone());
@@ -131,6 +146,7 @@ impl Fake {
             drafts: Drafts::new(),
             check: None,
             notebook: None,
+            written_tests: None,
         }
     }
 
@@ -203,7 +219,6 @@ impl Fake {
             Read::Directory(course) => Message::Directory(course.clone(), Ok(daily::directory(course, self.students))),
             Read::Student(..) => Message::Student(Ok(Box::new(daily::student(busy)))),
             Read::Assignment(_) => Message::Assignment(Ok(assignments().remove(0))),
-            Read::Blueprint(hw) => Message::Blueprint(Ok(Box::new(self.blueprint(hw)))),
             Read::People(_) => Message::People(Ok(if busy { people(self.students) } else { Vec::new() })),
             Read::Submissions(hw) => {
                 let rows = if busy { self.submissions() } else { Vec::new() };
@@ -267,11 +282,6 @@ impl Fake {
             Read::Items(..) => Message::Items(Ok(if busy { quizzes::items() } else { Vec::new() })),
             Read::Topics(_) => Message::Topics(Ok(if busy { quizzes::topics() } else { Vec::new() })),
             Read::Openings(..) => Message::Openings(Ok(if busy { openings() } else { Vec::new() })),
-            Read::Attendance(_) => Message::Attendance(Ok(classroom::attendance(busy))),
-            Read::Examinees(_) => Message::Examinees(Ok(classroom::examinees(busy))),
-            Read::Quiz(_) => {
-                Message::Quiz(Ok(Box::new(if busy { quizzes::results() } else { QuizResults::default() })))
-            }
             Read::QuizAttempt(place, attempt) => {
                 Message::QuizAttempt(Ok(Box::new(quizzes::attempt(&place.user, *attempt))))
             }
@@ -290,16 +300,8 @@ impl Fake {
             Read::Preview(ImportFiles::Teams { course, team_set, .. }) => {
                 Message::Preview(Ok(teams::preview(course, team_set)))
             }
-            Read::Preview(ImportFiles::Items { course, topics, .. }) => {
-                Message::Preview(Ok(quizzes::preview(course, topics)))
-            }
             Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copy_preview(wanted))),
             Read::Preview(_) => Message::Preview(Ok(roster_preview())),
-            Read::LateRules(course) => Message::LateRules(Ok(Box::new(crate::deadlines::late_rules::LateRules {
-                course: course.clone(),
-                grading: policy(),
-                assignments: assignments(),
-            }))),
             Read::Allowances(_) => Message::Allowances(Ok((Vec::new(), vec![data::allowances()]))),
             Read::TimeRequests(_) => Message::TimeRequests(Ok(vec![data::time_request()])),
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
@@ -312,32 +314,6 @@ impl Fake {
             Read::EndOfTerm(_) => Message::EndOfTerm(Ok(if busy { self.report() } else { Report::default() })),
         };
         vec![message]
-    }
-
-    /// Returns a quiz for `quiz1`, and otherwise an assignment with the tests that were written last.
-    pub fn blueprint(&self, hw: &AssignmentRef) -> Blueprint {
-        let assignment = v1::Assignment { slug: hw.assignment.clone(), ..assignments().remove(0) };
-        if hw.assignment == "quiz1" {
-            return Blueprint {
-                assignment,
-                quiz: Some(quizzes::results().quiz),
-                bank: quizzes::items(),
-                ..Default::default()
-            };
-        }
-        let mut found =
-            Blueprint { assignment, rubric: self.rubric.rubric.clone(), tests: Some(Vec::new()), ..Default::default() };
-        for change in &self.changes {
-            if let Change::WriteTests { tests, request } = change {
-                found.tests = Some(tests.clone());
-                found.checker = Some(v1::Checker {
-                    settings: request.settings.clone(),
-                    total: request.total.unwrap_or(0),
-                    ..Default::default()
-                });
-            }
-        }
-        found
     }
 
     fn report(&self) -> Report {
@@ -426,7 +402,7 @@ const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\np
 #[allow(clippy::too_many_lines, reason = "one arm for each change")]
 fn change_result(change: &Change) -> Made {
     match change {
-        Change::Several(_) | Change::AddQuestion(..) => Made::Several(None),
+        Change::Several(_) => Made::Several(None),
         Change::Excuse { .. } | Change::Duplicate(_) | Change::FetchWork(..) => Made::Summary("Done.".into()),
         Change::SetScore(typed) => Made::SetGrade(v1::SetGradeResponse {
             grade: Some(v1::Grade { score: typed.score, revision: typed.base_revision + 1, ..Default::default() }),
@@ -519,7 +495,7 @@ fn change_result(change: &Change) -> Made {
         Change::CreateAnnouncement(_) => Made::CreateAnnouncement(v1::CreateAnnouncementResponse::default()),
         Change::CreateThread(_) => Made::CreateThread(v1::CreateThreadResponse::default()),
         Change::SaveFile { path, .. } => Made::SaveFile(path.clone()),
-        Change::SetTests { .. } | Change::WriteTests { .. } => Made::SetTests(Vec::new()),
+        Change::SetTests { .. } => Made::SetTests(Vec::new()),
         Change::SetRubric(_) => {
             Made::SetRubric(v1::SetRubricResponse { rubric: Some(rubrics::rubric()), changed: 2, more: false })
         }
@@ -548,7 +524,6 @@ fn change_result(change: &Change) -> Made {
             held_back: Vec::new(),
         }),
         Change::RegradeItem(_) => Made::RegradeItem(v1::RegradeItemResponse { changed: 2, more: false }),
-        Change::CreateQuiz { .. } => Made::SetQuiz(v1::SetQuizResponse { revision: 1, points_possible: 4 * POINT }),
         Change::SetQuiz(request) => {
             Made::SetQuiz(v1::SetQuizResponse { revision: request.base_revision + 1, points_possible: 6 * POINT })
         }

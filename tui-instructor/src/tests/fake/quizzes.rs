@@ -4,7 +4,10 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, QuizAttemptState};
 use lectern_proto::{POINT, v1};
 
 use super::{HOUR, NOW, person};
-use crate::app::effects::{Change, Preview, QuizResults};
+use crate::assignments::blueprint::Blueprint;
+use crate::quizzes::bank;
+use crate::quizzes::quiz::QuizResults;
+use crate::ui::import::Preview;
 
 /// Returns three questions: one multiple-choice, one numeric and one short-text.
 pub fn items() -> Vec<v1::Item> {
@@ -132,7 +135,7 @@ pub fn attempt(user: &str, attempt: u32) -> v1::QuizAttempt {
 }
 
 /// Returns the preview of a question import. One question is added, and one is skipped because its kind is unsupported.
-pub fn preview(course: &str, topics: &[String]) -> Preview {
+pub fn preview(course: &str, topics: &[String]) -> Preview<v1::CreateItemsRequest> {
     let item = ItemContent { topics: topics.to_vec(), ..items().swap_remove(0).content.unwrap_or_default() };
     let row = |line: u64, action: v1::ImportAction, subject: &str, message: &str| v1::ImportRow {
         line,
@@ -146,11 +149,7 @@ pub fn preview(course: &str, topics: &[String]) -> Preview {
             row(9, v1::ImportAction::Unspecified, "", "an essay is handed in, and not asked in a quiz"),
         ],
         counts: vec![(1, "added"), (1, "left out")],
-        change: Change::CreateItems(v1::CreateItemsRequest {
-            course: course.into(),
-            items: vec![item],
-            drafted: false,
-        }),
+        change: bank::add(course, vec![item]),
     }
 }
 
@@ -170,4 +169,10 @@ pub fn topics() -> Vec<v1::TopicStanding> {
         topic("loops", (14, 2, 6), Some(67), 55),
         topic("lists", (0, 0, 0), None, 3),
     ]
+}
+
+/// Returns the quiz `quiz1` with its questions.
+pub fn blueprint() -> Blueprint {
+    let assignment = v1::Assignment { slug: "quiz1".into(), ..super::data::assignments().remove(0) };
+    Blueprint { assignment, quiz: Some(results().quiz), bank: items(), ..Default::default() }
 }

@@ -25,7 +25,6 @@ use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment;
 use crate::assignments::assignment::batch;
-use crate::deadlines::extensions;
 use crate::grading::bulk;
 use crate::grading::bulk::screen::ChangesScreen;
 use crate::grading::marking::screen::GradingScreen;
@@ -66,7 +65,6 @@ pub struct GradebookSection {
     /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
     /// assignments without a group.
     uncounted: Vec<String>,
-    extension_lookup: extensions::screen::ExtensionLoader,
     typing: Typing,
 }
 
@@ -84,7 +82,6 @@ impl GradebookSection {
             exporting: None,
             recalculation: ConfirmedChange::default(),
             uncounted: Vec::new(),
-            extension_lookup: extensions::screen::ExtensionLoader::default(),
             typing: Typing::default(),
         }
     }
@@ -203,7 +200,11 @@ impl GradebookSection {
         if students.len() > 1 {
             cx.push(batch::more_time(&self.course, vec![assignment], students));
         } else if let Some(student) = students.pop() {
-            self.extension_lookup.load(AssignmentRef { course: self.course.clone(), assignment }, student, cx);
+            crate::deadlines::extensions::form::open(
+                AssignmentRef { course: self.course.clone(), assignment },
+                student,
+                cx,
+            );
         }
     }
 
@@ -407,7 +408,6 @@ impl Screen<Instructor> for GradebookSection {
                     cx.toast(Tone::Good, "Grades recalculated.");
                 }
             }
-            Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
             Message::ScoresCsv(Ok((slug, csv))) => {
                 let name = format!("{}-{slug}.csv", self.course);
                 cx.push(form::save_as(&format!("Save the scores of {slug}"), &name, Export::Scores, csv));

@@ -4,16 +4,17 @@ use std::path::Path;
 
 use lectern_bundle::Bundle;
 use lectern_cli::coursework::transfer;
+use lectern_files::scratch::Scratch;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores};
-use lectern_session::{Error, Result, Session};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Error, Result, Session};
 use lectern_text::format;
 use serde_json::{Map, Value, json};
 
-use super::blueprint::Blueprint;
-use crate::app::effects::Change;
-use crate::autograding;
+use super::Blueprint;
 use crate::courses::folder::bundles;
+use crate::rule_change::Reviewed;
 
 const FILE: &str = "autograding.json";
 /// Larger bundles aren't downloaded, since they hold more than a list of tests.
@@ -108,33 +109,73 @@ fn combine(all: &[Value], public: &[Value], criteria: &[v1::CriterionTests]) -> 
     public.iter().all(|test| all.contains(test)).then_some(tests)
 }
 
-/// Returns the change that replaces the assignment's tests. Without tests, it removes the checker.
-pub fn change(blueprint: &Blueprint, tests: Vec<IoTest>) -> Change {
-    let before = blueprint.checker.clone().unwrap_or_default();
-    let mut request = autograding::command::request(&blueprint.hw(), None, before.version, String::new());
-    if tests.is_empty() {
-        return Change::SetChecker(request);
+/// Replaces an assignment's tests. Without tests, it removes the checker.
+#[derive(Clone, Debug, PartialEq)]
+pub struct WriteTests {
+    /// All of the assignment's tests.
+    pub tests: Vec<IoTest>,
+    /// The request, without what depends on the upload.
+    pub request: v1::SetCheckerRequest,
+}
+
+impl WriteTests {
+    /// Creates the change that gives an assignment these tests.
+    pub(super) fn new(blueprint: &Blueprint, tests: Vec<IoTest>) -> Self {
+        let before = blueprint.checker.clone().unwrap_or_default();
+        let AssignmentRef { course, assignment } = blueprint.hw();
+        let mut request =
+            v1::SetCheckerRequest { course, assignment, base_version: before.version, ..Default::default() };
+        if tests.is_empty() {
+            return Self { tests, request };
+        }
+        let filled = blueprint.rubric.criteria.iter().map(|criterion| v1::CriterionTests {
+            criterion: criterion.key.clone(),
+            tests: tests.iter().filter(|test| test.criterion == criterion.key).map(IoTest::name).collect(),
+        });
+        let criteria = filled.filter(|it| !it.tests.is_empty()).collect();
+        let mut settings = v1::CheckerSettings { criteria, upload_id: String::new(), ..blueprint.checker_settings() };
+        settings.set_scores(match settings.scores() {
+            _ if !settings.criteria.is_empty() => CheckScores::Criteria,
+            CheckScores::Shown => CheckScores::Shown,
+            _ => CheckScores::Grade,
+        });
+        request.settings = Some(settings);
+        // Passing all tests earns all points, unless the tests were set up to be worth more or less than that.
+        let sum = |tests: &[IoTest]| tests.iter().map(IoTest::points).sum::<i64>();
+        request.total = (before.total == sum(blueprint.io_tests())).then(|| sum(&tests));
+        Self { tests, request }
     }
-    let filled = blueprint.rubric.criteria.iter().map(|criterion| v1::CriterionTests {
-        criterion: criterion.key.clone(),
-        tests: tests.iter().filter(|test| test.criterion == criterion.key).map(IoTest::name).collect(),
-    });
-    let criteria = filled.filter(|it| !it.tests.is_empty()).collect();
-    let mut settings = v1::CheckerSettings { criteria, upload_id: String::new(), ..blueprint.checker_settings() };
-    settings.set_scores(match settings.scores() {
-        _ if !settings.criteria.is_empty() => CheckScores::Criteria,
-        CheckScores::Shown => CheckScores::Shown,
-        _ => CheckScores::Grade,
-    });
-    request.settings = Some(settings);
-    // Passing all tests earns all points, unless the tests were set up to be worth more or less than that.
-    let sum = |tests: &[IoTest]| tests.iter().map(IoTest::points).sum::<i64>();
-    request.total = (before.total == sum(blueprint.io_tests())).then(|| sum(&tests));
-    Change::WriteTests { tests, request }
+
+    /// Packs and uploads the tests, and completes the request.
+    async fn upload(self, session: &Session) -> Result<v1::SetCheckerRequest> {
+        let Self { tests, mut request } = self;
+        let Some(settings) = &mut request.settings else { return Ok(request) };
+        let scratch = Scratch::new()?;
+        let bundle = pack(tests.iter(), &scratch.path().join("all"))?;
+        let public = tests.iter().filter(|test| test.is_public);
+        let public = public.clone().next().map(|_| pack(public, &scratch.path().join("public"))).transpose()?;
+        let mut files = vec![bundle.file()?];
+        files.extend(public.as_ref().map(Bundle::public_file));
+        settings.upload_id = transfer::upload_named(&request.course, &files, session).await?;
+        settings.has_setup = bundle.has_setup;
+        settings.reads_metadata = bundle.reads_metadata;
+        request.setup_digest.clone_from(&bundle.setup_digest);
+        bundle.propose_total(&mut request, session).await?;
+        Ok(request)
+    }
+}
+
+impl Change for WriteTests {
+    type Output = v1::SetCheckerResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let request = session.once("upload the tests", self.upload(session)).await?;
+        Reviewed(request).apply(session).await
+    }
 }
 
 /// Writes tests into the new folder `folder`, and packs it.
-pub fn pack<'a>(tests: impl Iterator<Item = &'a IoTest>, folder: &Path) -> Result<Bundle> {
+fn pack<'a>(tests: impl Iterator<Item = &'a IoTest>, folder: &Path) -> Result<Bundle> {
     let list = json!({ "tests": tests.map(|test| &test.fields).collect::<Vec<_>>() });
     let written = std::fs::create_dir(folder).and_then(|()| std::fs::write(folder.join(FILE), format!("{list:#}\n")));
     written.map_err(|error| Error::io(folder, error))?;

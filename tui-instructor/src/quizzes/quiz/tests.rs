@@ -1,14 +1,24 @@
-//! Tests for creating quizzes, importing questions, viewing attempts and regrading.
-
 use lectern_proto::{POINT, v1};
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, NOW, Scenario};
-use super::{keys, signed_in, start_and_press};
-use crate::app::effects::Change;
-use crate::app::model::AssignmentRef;
-use crate::app::program::Instructor;
-use crate::quizzes::quiz::screen::QuizScreen;
+use super::screen::QuizScreen;
+use super::{Attempt, Create, Results, format_share, format_two_decimals};
+use crate::app::Instructor;
+use crate::rule_change::Reviewed;
+use crate::tests::fake::{Call, Fake, NOW, Scenario, quizzes};
+use crate::tests::{keys, signed_in, start_and_press};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &Results| fake.if_busy(quizzes::results));
+    call.query(|attempt: &Attempt| quizzes::attempt(&attempt.user, attempt.number));
+    call.change(|_: &Create| v1::SetQuizResponse { revision: 1, points_possible: 4 * POINT });
+    call.change(|Reviewed(request): &Reviewed<v1::SetQuizRequest>| v1::SetQuizResponse {
+        revision: request.base_revision + 1,
+        points_possible: 6 * POINT,
+    });
+    call.change(|_: &Reviewed<v1::RegradeItemRequest>| v1::RegradeItemResponse { changed: 2, more: false });
+}
 
 #[test]
 fn creates_quiz_from_selected_questions() {
@@ -21,7 +31,7 @@ fn creates_quiz_from_selected_questions() {
     keys(&mut program, &mut fake, "tab tab tab tab tab");
     program.type_text("45m");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::CreateQuiz { hw, settings, asked }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let Create { hw, assignment: settings, quiz: asked } = program.last();
     assert_eq!((hw.assignment.as_str(), settings.title.as_str(), settings.published), ("quiz2", "Loops", true));
     assert_eq!(settings.submission_types, [i32::from(v1::SubmissionType::Quiz)]);
     let items: Vec<u32> = asked.entries.iter().map(|entry| entry.item).collect();
@@ -43,25 +53,10 @@ fn creates_quiz_with_question_pool() {
     program.assert_shows("Type how many points each gives");
     program.type_text("1.5");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::CreateQuiz { asked, .. }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let asked = program.last::<Create>().quiz;
     let pool = v1::ItemPool { draw: 2, items: vec![1, 2, 3], ..Default::default() };
     let entry = v1::QuizEntry { pool: Some(pool), points: 3 * POINT / 2, ..Default::default() };
     assert_eq!(asked.entries, [entry]);
-}
-
-#[test]
-fn imported_questions_match_their_preview() {
-    let (mut program, mut fake) = start_and_press("enter b i");
-    program.type_text("questions.zip");
-    program.keys("tab");
-    program.type_text("loops, lists");
-    keys(&mut program, &mut fake, "ctrl-s");
-    program.assert_shows("1 added, 1 left out");
-    assert!(fake.changes.is_empty());
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::CreateItems(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!(request.items[0].topics, ["loops", "lists"]);
-    program.assert_shows("Done: 1 added.");
 }
 
 /// Opens the results screen of `quiz1` and waits for it to load.
@@ -90,7 +85,7 @@ fn question_can_be_regraded_to_accept_another_answer() {
     program.keys("tab");
     program.type_text("it can be read in two ways");
     keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::RegradeItem(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let Reviewed(request) = program.last::<Reviewed<v1::RegradeItemRequest>>();
     let regrade = request.regrade.clone().unwrap_or_default();
     assert_eq!((regrade.item, regrade.rule(), &*regrade.text), (2, v1::RegradeRule::AlsoRight, "3.1"));
     program.assert_shows("2 scores changed.");
@@ -98,12 +93,19 @@ fn question_can_be_regraded_to_accept_another_answer() {
     program.assert_shows("Press tab and select a question");
 }
 
-/// On the grading screen, `p` only moves. Here it would give away an answer.
 #[test]
-fn releasing_question_needs_confirming() {
-    let (mut program, mut fake) = start_and_press("enter b p");
-    program.assert_shows("Release question 1");
-    assert!(fake.changes.is_empty());
-    keys(&mut program, &mut fake, "y");
-    assert!(matches!(&fake.changes[..], [Change::ReleaseItems(request)] if !request.withdraw));
+fn percentages_and_decimals_round_half_up() {
+    assert_eq!(
+        (format_share(2, 3), format_share(1, 200), format_share(0, 0)),
+        ("67 %".into(), "1 %".into(), "–".into())
+    );
+    assert_eq!(
+        (format_two_decimals(8_571), format_two_decimals(-50), format_two_decimals(10_000)),
+        ("0.86".into(), "-0.01".into(), "1.00".into())
+    );
+}
+
+#[test]
+fn rounded_zero_has_no_sign() {
+    assert_eq!(format_two_decimals(-49), "0.00");
 }

@@ -1,15 +1,44 @@
-//! Tests for building an assignment or a quiz in forms, and for trying it.
-
 use lectern_proto::{POINT, v1};
+use lectern_session::Error;
+use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, NOW, Scenario, rubric};
-use super::{fill, keys, signed_in, start_and_press};
-use crate::app::effects::{Change, Effect, Message};
-use crate::app::model::AssignmentRef;
-use crate::app::program::Instructor;
-use crate::assignments::builder::{BuilderScreen, Part};
+use super::{AddQuestion, BuilderScreen, Part, SaveQuestion, half_done};
+use crate::app::Instructor;
+use crate::assignments::blueprint::{Blueprint, Load, WriteTests};
+use crate::rule_change::Reviewed;
+use crate::tests::fake::{Call, Fake, NOW, Scenario, data, quizzes, rubric};
+use crate::tests::{fill, keys, signed_in};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|Load(hw): &Load| blueprint(hw, fake));
+    call.change(|change: &WriteTests| {
+        fake.written_tests = Some(change.clone());
+        v1::SetCheckerResponse::default()
+    });
+    call.accept::<AddQuestion>();
+    call.accept::<SaveQuestion>();
+    call.accept::<Reviewed<v1::UpdateAssignmentRequest>>();
+}
+
+fn blueprint(hw: &AssignmentRef, fake: &Fake) -> Blueprint {
+    if hw.assignment == "quiz1" {
+        return quizzes::blueprint();
+    }
+    let written = fake.written_tests.as_ref();
+    Blueprint {
+        assignment: v1::Assignment { slug: hw.assignment.clone(), ..data::assignments().remove(0) },
+        rubric: fake.rubric.rubric.clone(),
+        tests: Some(written.map(|it| it.tests.clone()).unwrap_or_default()),
+        checker: written.map(|WriteTests { request, .. }| v1::Checker {
+            settings: request.settings.clone(),
+            total: request.total.unwrap_or(0),
+            ..Default::default()
+        }),
+        ..Default::default()
+    }
+}
 
 fn open(slug: &str, part: Part, pressed: &str) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
@@ -20,9 +49,8 @@ fn open(slug: &str, part: Part, pressed: &str) -> (Harness<Instructor>, Fake) {
     (program, fake)
 }
 
-fn saved_rubric(fake: &Fake) -> &v1::SetRubricRequest {
-    let Some(Change::SetRubric(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    request
+fn saved_rubric(program: &Harness<Instructor>) -> v1::SetRubricRequest {
+    program.last::<Reviewed<_>>().0
 }
 
 #[test]
@@ -33,7 +61,7 @@ fn renaming_keeps_the_keys_that_scores_use() {
     let mut expected = rubric().criteria;
     expected[0].title = "Correct".into();
     expected[0].levels[0].title = "Always".into();
-    assert_eq!(saved_rubric(&fake).criteria, expected);
+    assert_eq!(saved_rubric(&program).criteria, expected);
 }
 
 #[test]
@@ -43,14 +71,11 @@ fn new_criterion_joins_a_colleagues_change() {
     program.keys("ctrl-s");
     fake.rubric.rubric.criteria.pop();
     fake.rubric.rubric.revision = 2;
-    let save = program.take(|effect| matches!(effect, Effect::Change { .. })).unwrap();
-    program.finish(
-        &save,
-        vec![Message::Changed(Err(Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") }))],
-    );
+    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
+    program.answer_change::<Reviewed<v1::SetRubricRequest>>(Err(stale));
     program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
-    let saved = saved_rubric(&fake);
+    let saved = saved_rubric(&program);
     assert_eq!((saved.base_revision, &*saved.criteria[2].key), (2, "style-2"));
     let levels: Vec<_> = saved.criteria[2].levels.iter().map(|it| (&*it.key, it.points)).collect();
     assert_eq!(levels, [("part", 4 * POINT), ("part-2", 25_000)]);
@@ -59,9 +84,12 @@ fn new_criterion_joins_a_colleagues_change() {
 #[test]
 fn moves_at_once_but_asks_before_deleting() {
     let (mut program, mut fake) = open("hw1", Part::Criterion("right".into()), "K J x");
-    assert_eq!((fake.changes.len(), &*saved_rubric(&fake).criteria[1].key), (1, "right"));
+    assert_eq!(
+        (program.sent::<Reviewed<v1::SetRubricRequest>>().len(), &*saved_rubric(&program).criteria[1].key),
+        (1, "right")
+    );
     keys(&mut program, &mut fake, "y");
-    assert_eq!(saved_rubric(&fake).criteria, rubric().criteria[1..]);
+    assert_eq!(saved_rubric(&program).criteria, rubric().criteria[1..]);
 }
 
 #[test]
@@ -73,7 +101,7 @@ fn tests_fill_a_criterion_and_set_the_total() {
     program.keys("ctrl-s");
     program.assert_shows("Another test has this name.");
     keys(&mut program, &mut fake, "0 ctrl-s");
-    let Some(Change::WriteTests { tests, request }) = fake.changes.last() else { panic!("{:?}", fake.changes) };
+    let WriteTests { tests, request } = program.last();
     assert_eq!((&*tests[1].get("run"), request.total), ("./sum", Some(75_000)));
     assert_eq!(request.settings.as_ref().unwrap().criteria[0].tests, ["adds", "adds0"]);
     keys(&mut program, &mut fake, "g j j x");
@@ -89,7 +117,7 @@ fn changing_the_kind_leaves_out_other_answers() {
     program.keys("up right right down");
     fill(&mut program, &["3.14", "0.01"]);
     keys(&mut program, &mut fake, "ctrl-s");
-    let [Change::AddQuestion(_, content)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
+    let [AddQuestion { content, .. }] = &program.sent()[..] else { panic!("{:?}", program.operations()) };
     assert_eq!(
         (content.kind(), content.options.len(), &*content.numbers[0].tolerance),
         (v1::ItemKind::Numeric, 0, "0.01")
@@ -100,8 +128,9 @@ fn changing_the_kind_leaves_out_other_answers() {
 fn points_change_only_in_this_quiz() {
     let (mut program, mut fake) = open("quiz1", Part::Question(2), "e shift-tab shift-tab");
     keys(&mut program, &mut fake, "5 ctrl-s");
-    let [Change::Several(changes)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
-    let [Change::SetQuiz(request)] = &changes[..] else { panic!("{changes:?}") };
+    let [SaveQuestion { content: None, points: Some(Reviewed(request)) }] = &program.sent()[..] else {
+        panic!("{:?}", program.operations())
+    };
     assert_eq!(request.settings.as_ref().unwrap().entries[1].points, 5 * POINT);
 }
 
@@ -113,25 +142,7 @@ fn trial_is_scored_without_any_call() {
     program.keys("ctrl-s n");
     program.assert_shows("4 of 6 points");
     program.assert_shows("right answer: 3.14 ± 0.01");
-    assert_eq!(program.effects().count(), 0);
-}
-
-#[test]
-fn attendance_creates_its_meeting() {
-    let (program, fake) = start_and_press("enter M ctrl-s");
-    let [Change::CreateAssignment(request)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
-    let settings = request.settings.as_ref().unwrap();
-    assert_eq!((settings.due_at_ms, settings.submission_types().next()), (None, Some(v1::SubmissionType::None)));
-    program.assert_shows("Attendance in meeting-2026-11-24");
-}
-
-#[test]
-fn first_meeting_counts_only_on_request() {
-    for (pressed, points) in [("enter M ctrl-s", 0), ("enter M tab space ctrl-s", POINT)] {
-        let (_, fake) = start_and_press(pressed);
-        let [Change::CreateAssignment(request)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
-        assert_eq!(request.settings.as_ref().unwrap().points_possible, points);
-    }
+    assert_eq!((program.effects().count(), program.pending().count()), (0, 0));
 }
 
 #[test]
@@ -165,7 +176,14 @@ fn first_test_can_leave_the_grade_to_the_staff() {
         let (mut program, mut fake) = open("hw1", Part::NewTest, "enter");
         fill(&mut program, &["adds", "./sum", "1 2", "3", "6"]);
         keys(&mut program, &mut fake, &format!("tab left {pressed} ctrl-s"));
-        let [Change::WriteTests { request, .. }] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
+        let [WriteTests { request, .. }] = &program.sent()[..] else { panic!("{:?}", program.operations()) };
         assert_eq!(request.settings.as_ref().unwrap().scores(), expected);
     }
+}
+
+#[test]
+fn refused_second_step_is_reported_but_a_lost_one_is_retried() {
+    let outcome = |error| half_done::<()>(Err(error), "Half saved");
+    assert!(outcome(Error::usage("no")).unwrap().unwrap().starts_with("Half saved: no"));
+    assert!(outcome(Error::unreachable("down")).is_err());
 }

@@ -1,16 +1,21 @@
 //! Everything that an assignment consists of, and the changes that save its parts.
 
+mod io_tests;
+
 use lectern_cli::coursework::assignment;
-use lectern_cli::grading::rubric;
 use lectern_cli::quizzes::quiz;
 use lectern_proto::v1;
-use lectern_session::{Result, Session, pages};
+use lectern_proto::v1::EventKind;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Query, Result, Session};
 
-use super::io_tests::{self, IoTest};
-use crate::app::effects::Change;
-use crate::app::model::AssignmentRef;
-use crate::autograding;
 use crate::grading::rubrics;
+use crate::grading::rubrics::Rubric;
+use crate::quizzes::bank::{Questions, Shelf};
+use crate::quizzes::quiz::settings_of;
+use crate::rule_change::Reviewed;
+
+pub use io_tests::{IoTest, WriteTests};
 
 /// An assignment with its rubric and tests, or a quiz with its questions.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -25,18 +30,31 @@ pub struct Blueprint {
     pub bank: Vec<v1::Item>,
 }
 
-impl Blueprint {
-    pub async fn load(hw: &AssignmentRef, session: &Session) -> Result<Self> {
-        let mut found = Self { assignment: assignment::get(hw, session).await?, ..Self::default() };
+/// Loads the blueprint of an assignment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Load(pub AssignmentRef);
+
+impl Query for Load {
+    type Output = Blueprint;
+    // Quiz events are left out, because students' answers cause them. Changing a quiz also changes its assignment.
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Rubric];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let hw = &self.0;
+        let mut found = Blueprint { assignment: assignment::get(hw, session).await?, ..Blueprint::default() };
         if !quiz::is_quiz(&found.assignment) {
-            found.rubric = rubric::get(hw, session).await?;
-            found.checker = autograding::command::get(hw, session).await?.checker;
+            let AssignmentRef { course, assignment } = hw.clone();
+            found.rubric = Rubric::of(hw).run(session).await?;
+            found.checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;
             found.tests = io_tests::load(found.checker.as_ref(), session).await?;
             return Ok(found);
         }
         found.quiz = quiz::get(hw, session).await?.quiz;
-        let request = |page_token| v1::ListItemsRequest { course: hw.course.clone(), page_token, ..Default::default() };
-        found.bank = pages::all(session, request).await?;
+        found.bank = Questions::on(Shelf::Active, &hw.course).run(session).await?;
         for entry in found.quiz_settings().entries {
             if entry.pool.is_none() && found.item(entry.item).is_none() {
                 let request = v1::GetItemRequest { course: hw.course.clone(), number: entry.item, version: 0 };
@@ -45,9 +63,11 @@ impl Blueprint {
         }
         Ok(found)
     }
+}
 
+impl Blueprint {
     pub fn hw(&self) -> AssignmentRef {
-        crate::assignments::assignment::screen::reference(&self.assignment)
+        AssignmentRef::new(&self.assignment.course_slug, &self.assignment.slug)
     }
 
     pub fn item(&self, number: u32) -> Option<&v1::Item> {
@@ -71,28 +91,28 @@ impl Blueprint {
     }
 
     pub fn quiz_settings(&self) -> v1::QuizSettings {
-        self.quiz.as_ref().map(super::quiz::settings_of).unwrap_or_default()
+        self.quiz.as_ref().map(settings_of).unwrap_or_default()
     }
 
     /// Returns the change that saves the quiz after `edit`.
-    pub fn change_quiz(&self, edit: impl FnOnce(&mut v1::QuizSettings)) -> Change {
+    pub fn change_quiz(&self, edit: impl FnOnce(&mut v1::QuizSettings)) -> Reviewed<v1::SetQuizRequest> {
         let mut settings = self.quiz_settings();
         edit(&mut settings);
         let revision = self.quiz.as_ref().map_or(0, |quiz| quiz.revision);
-        Change::SetQuiz(crate::quizzes::quiz::command::set_request(&self.hw(), settings, revision, String::new()))
+        Reviewed(crate::quizzes::quiz::set(&self.hw(), settings, revision, String::new()))
     }
 
-    /// Returns the change that saves the rubric after `edit`.
-    pub fn change_rubric(&self, edit: impl FnOnce(&mut Vec<v1::Criterion>)) -> Change {
+    /// Returns the request that saves the rubric after `edit`.
+    pub fn change_rubric(&self, edit: impl FnOnce(&mut Vec<v1::Criterion>)) -> v1::SetRubricRequest {
         let mut criteria = self.rubric.criteria.clone();
         edit(&mut criteria);
-        Change::SetRubric(rubrics::command::set_request(&self.hw(), criteria, self.rubric.revision, String::new()))
+        rubrics::set(&self.hw(), criteria, self.rubric.revision, String::new())
     }
 
     /// Returns the change that saves the tests after `edit`.
-    pub fn change_tests(&self, edit: impl FnOnce(&mut Vec<IoTest>)) -> Change {
+    pub fn change_tests(&self, edit: impl FnOnce(&mut Vec<IoTest>)) -> WriteTests {
         let mut tests = self.io_tests().to_vec();
         edit(&mut tests);
-        io_tests::change(self, tests)
+        WriteTests::new(self, tests)
     }
 }

@@ -1,18 +1,23 @@
-//! The form for a question of any kind. It shows only the fields of the chosen kind.
+//! The forms for writing and for importing questions. A question's form shows only the fields of the chosen kind.
 
 use lectern_grading::decimal::Decimal;
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, ItemContent, ItemKind};
 use lectern_text::format::{parse_signed_points, points};
+use lectern_tui_kit::quiz::question_view::QuestionView;
+use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
+use ratatui::text::Line;
 
-use super::slots::{Slots, text_field};
-use crate::app::effects::{Change, Message, QuestionUse, Read};
-use crate::assignments::rehearsal::page;
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::quizzes::bank;
+use super::import::PreviewImport;
+use super::{Questions, Shelf, Update};
+use crate::app::Job;
+use crate::ui;
 use crate::ui::fields::{Choice, choice, chosen, number, split_commas, toggle};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::import::{PREVIEW_NOTE, one_path};
+use crate::ui::slots::{Slots, text_field};
 
 const KINDS: [Choice<ItemKind>; 6] = [
     ("choice", "choose one", ItemKind::Choice),
@@ -28,44 +33,87 @@ pub fn blank() -> ItemContent {
     ItemContent { points: POINT, difficulty: 1, ..Default::default() }
 }
 
-/// Builds the form for a question. `save` turns the edited question into a change.
-pub fn form(before: ItemContent, save: impl Fn(ItemContent) -> Change + 'static) -> FormScreen {
+/// Builds the form for a question. `save` turns the edited question into a job.
+pub fn question(before: ItemContent, save: impl Fn(ItemContent) -> Job + 'static) -> FormScreen {
     let title = if before.prompt.is_empty() { "New question" } else { "Question" };
     let shown = before.clone();
     FormScreen::new(title, "the question", fields(&before), move |form| {
         let content = read(form, &before);
         check(&content)?;
-        Ok(save(content).into())
+        Ok(save(content))
     })
-    .preview(move |form, width, ctx| page::question(&read(form, &shown), width, ctx))
+    .preview(move |form, width, ctx| preview(&read(form, &shown), width, ctx))
 }
 
-/// Builds the form for a question in the bank. An item without content stands for a new question.
-pub fn in_bank(course: &str, item: v1::Item, shelf: QuestionUse) -> FormScreen {
+/// Builds the form for a new question in the bank.
+pub fn add(course: &str) -> FormScreen {
+    let course = course.to_owned();
+    question(blank(), move |content| add_job(&course, vec![content]))
+}
+
+/// Builds the form for a question on a shelf of the bank.
+pub fn edit(course: &str, item: v1::Item, shelf: Shelf) -> FormScreen {
     let number = item.number;
     let target = course.to_owned();
     let course = course.to_owned();
-    form(item.content.clone().unwrap_or_else(blank), move |content| match number {
-        0 => {
-            Change::CreateItems(v1::CreateItemsRequest { course: target.clone(), items: vec![content], drafted: false })
-        }
-        _ => update(&target, &item, content),
-    })
-    .on_conflict(Read::Items(course.clone(), shelf), move |message, _, _| {
-        let Message::Items(Ok(items)) = message else { return None };
-        Some(in_bank(&course, items.iter().find(|item| item.number == number)?.clone(), shelf))
-    })
-    .on_success(|made, cx| cx.toast(Tone::Good, bank::screen::describe_change(made)))
+    question(item.content.clone().unwrap_or_else(blank), move |content| update_job(&target, &item, content))
+        .on_conflict(Questions::on(shelf, &course), move |items, _, _| {
+            Some(edit(&course, items.into_iter().find(|item| item.number == number)?, shelf))
+        })
 }
 
-/// Returns the change that saves a new version of a question.
-pub fn update(course: &str, item: &v1::Item, content: ItemContent) -> Change {
-    Change::UpdateItem(v1::UpdateItemRequest {
-        course: course.into(),
-        number: item.number,
-        content: Some(content),
-        version: item.version,
+pub(super) fn add_job(course: &str, items: Vec<ItemContent>) -> Job {
+    Job::change(super::add(course, items), |added, cx| {
+        let message = match added.count {
+            1 => format!("Question {} added.", added.first_number),
+            count => format!("Added {count} questions, starting at number {}.", added.first_number),
+        };
+        cx.toast(Tone::Good, message);
     })
+}
+
+pub(super) fn update_job(course: &str, item: &v1::Item, content: ItemContent) -> Job {
+    Job::change(Update::new(course, item, content), |saved, cx| {
+        let attempts = match saved.old_key_quizzes.join(", ") {
+            quizzes if quizzes.is_empty() => "Earlier attempts keep their version".into(),
+            quizzes if saved.is_regraded => format!("Regraded {quizzes}"),
+            quizzes => format!("Not regraded: {quizzes}"),
+        };
+        cx.toast(Tone::Good, format!("Saved as version {}. {attempts}.", saved.version));
+    })
+}
+
+/// Builds the form for importing questions from a QTI or GIFT file into the question bank.
+pub fn import(course: &str) -> FormScreen {
+    let form = Form::new([
+        Field::paths("file", "Questions").required().hint("QTI 1.2 as Canvas exports it (.zip), or Moodle's GIFT"),
+        Field::list("topics", "Topics").hint("of all of them, such as: loops, recursion"),
+        Field::choice("difficulty", "Difficulty", ["1", "2", "3", "4", "5"].map(|level| (level, level))),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new(format!("Import questions into the bank of {course}"), "this", form, move |form| {
+        Ok(ui::import::preview(PreviewImport {
+            course: course.clone(),
+            file: one_path(form, "file")?,
+            topics: split_commas(&form.text("topics")),
+            difficulty: form.choice("difficulty").parse().unwrap_or(1),
+        }))
+    })
+    .file_fields(&["file"])
+    .note(PREVIEW_NOTE)
+}
+
+/// Renders a question as students see it, with its options in the author's order.
+pub fn preview(content: &v1::ItemContent, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let options = content.options.iter().map(|option| option.text.clone()).collect();
+    let question = v1::Question {
+        kind: content.kind,
+        prompt: content.prompt.clone(),
+        options,
+        points: content.points,
+        ..Default::default()
+    };
+    QuestionView { cursor: usize::MAX, ..QuestionView::in_quiz(&question, 1) }.preview(width.max(1), ctx)
 }
 
 fn kind(form: &Form) -> ItemKind {
@@ -230,7 +278,7 @@ mod tests {
 
     #[test]
     fn untouched_form_keeps_every_kind_of_question() {
-        let mut items = lectern_items::read_items(include_str!("../../quizzes/bank/example.toml")).unwrap();
+        let mut items = lectern_items::read_items(include_str!("example.toml")).unwrap();
         let mut several = ItemContent {
             kind: ItemKind::Choices.into(),
             partial_credit: true,

@@ -10,12 +10,13 @@ use lectern_cli::quizzes::quiz::is_quiz;
 use lectern_client::{BadRow, Code};
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Error, Query as _, Result, Session};
 use lectern_sis::{Criterion, CriterionScores, DEDUCTION_COLUMN, File, Note};
 use lectern_table::{Table, to_csv};
 use lectern_text::{self as text, format};
 
 use crate::grading::offline::escape_cell;
+use crate::grading::rubrics::Rubric;
 use crate::grading::submissions::command::summaries;
 
 /// The header suffix that marks a column as read-only. An import ignores such columns.
@@ -101,8 +102,7 @@ pub async fn importable(name: &AssignmentRef, is_quiz: bool, file: &File, sessio
 }
 
 async fn rubric(name: &AssignmentRef, session: &Session) -> Result<Vec<Criterion>> {
-    let request = v1::GetRubricRequest { course: name.course.clone(), assignment: name.assignment.clone() };
-    let criteria = session.call(request).await?.rubric.unwrap_or_default().criteria;
+    let criteria = Rubric::of(name).run(session).await?.criteria;
     Ok(criteria.into_iter().map(|it| Criterion { key: it.key, title: it.title, possible: it.points }).collect())
 }
 

@@ -1,0 +1,75 @@
+use lectern_proto::v1::Presence;
+use lectern_proto::{POINT, v1};
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::testkit::Harness;
+
+use super::screen::AttendanceScreen;
+use super::{MarkPresent, Room};
+use crate::app::Instructor;
+use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
+use crate::tests::{keys, signed_in, start_and_press};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &Room| classroom::attendance(fake.scenario == Scenario::Busy));
+    call.accept::<MarkPresent>();
+    call.accept::<v1::MarkAttendanceRequest>();
+    call.accept::<v1::OpenRoomCodeRequest>();
+    call.accept::<v1::CloseRoomCodeRequest>();
+    call.accept::<v1::CreateAssignmentRequest>();
+}
+
+fn open() -> (Harness<Instructor>, Fake) {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), AttendanceScreen::new(AssignmentRef::new("cs101", "lab3")), NOW);
+    program.serve(&mut fake);
+    (program, fake)
+}
+
+#[test]
+fn can_mark_attendance_while_save_is_pending() {
+    let (mut program, mut fake) = open();
+    program.keys("y n");
+    program.serve(&mut fake);
+    let sent = program.sent::<v1::MarkAttendanceRequest>();
+    let marks = sent.iter().map(|request| (request.users[0].as_str(), request.presence()));
+    assert_eq!(marks.collect::<Vec<_>>(), [("ada", Presence::Present), ("bob", Presence::Absent)]);
+}
+
+#[test]
+fn rest_present_spares_those_marked_absent() {
+    let (mut program, mut fake) = open();
+    program.keys("n Y");
+    keys(&mut program, &mut fake, "y");
+    assert_eq!(program.last::<MarkPresent>().users, ["bob", "cy"]);
+}
+
+#[test]
+fn showing_room_code_hides_student_names() {
+    let (mut program, mut fake) = open();
+    keys(&mut program, &mut fake, "v v K");
+    assert_eq!(program.last::<v1::OpenRoomCodeRequest>().section, "Lab 2");
+    program.assert_shows("lectern-student attend 482913");
+    program.assert_hides("Bob");
+    program.advance_time(301_000);
+    program.assert_shows("No room code is open.");
+}
+
+#[test]
+fn attendance_creates_its_meeting() {
+    let (program, _) = start_and_press("enter M ctrl-s");
+    let [request] = &program.sent::<v1::CreateAssignmentRequest>()[..] else { panic!("{:?}", program.operations()) };
+    let settings = request.settings.as_ref().unwrap();
+    assert_eq!((settings.due_at_ms, settings.submission_types().next()), (None, Some(v1::SubmissionType::None)));
+    program.assert_shows("Attendance in meeting-2026-11-24");
+}
+
+#[test]
+fn first_meeting_counts_only_on_request() {
+    for (pressed, points) in [("enter M ctrl-s", 0), ("enter M tab space ctrl-s", POINT)] {
+        let (program, _) = start_and_press(pressed);
+        let [request] = &program.sent::<v1::CreateAssignmentRequest>()[..] else {
+            panic!("{:?}", program.operations())
+        };
+        assert_eq!(request.settings.as_ref().unwrap().points_possible, points);
+    }
+}

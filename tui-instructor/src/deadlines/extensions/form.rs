@@ -1,0 +1,215 @@
+//! The form for an extension. It gives a student or section other dates, more attempts or more quiz time, or excuses
+//! them from the assignment.
+
+use std::rc::Rc;
+
+use jiff::tz::TimeZone;
+use jiff::{Span, Timestamp};
+use lectern_grading::late_text::parse_length;
+use lectern_items::{format_span, parse_span};
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::{Extensions, Target};
+use crate::app::{Cx, Job, Model};
+use crate::courses::course::form::zone_of;
+use crate::rule_change::Reviewed;
+use crate::ui::fields::{check_number, earlier_date, number, reason, toggle};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::{labels, names};
+
+/// The form lists at most this many students who match a typed name.
+const MAX_LISTED_NAMES: usize = 3;
+
+/// Opens the form for one student, after loading any extension that the student already has.
+pub fn open(hw: AssignmentRef, student: v1::PersonRef, cx: &mut Cx<'_>) {
+    cx.start(Job::query(Extensions::of(&hw), move |all, cx| {
+        let existing = Target { user: student.user_id.clone(), ..Target::default() }.find(&all).cloned();
+        // The calling screen has already told apart students with the same name.
+        cx.push(edit(&hw, &v1::Override { student: Some(student), ..existing.unwrap_or_default() }, cx.model));
+    }));
+}
+
+/// Builds the form for editing an extension. For a new extension, the form also asks for the student or section.
+pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> FormScreen {
+    let zone = zone_of(&hw.course, model);
+    let members = model.cache.people.get(&hw.course).into_iter().flatten();
+    // Inactive students are included, or their username could match the start of somebody else's name.
+    let is_student = |it: &&v1::Enrollment| it.r#type() == v1::EnrollmentType::Student;
+    let students: Rc<[v1::PersonRef]> = members.filter(is_student).filter_map(|it| it.person.clone()).collect();
+    let mut fields = Vec::new();
+    if is_new(extension) {
+        fields.extend([
+            Field::choice("kind", "For", [("student", "a student"), ("section", "a section")]),
+            student_field(&students).shown_if(|form| form.choice("kind") == "student"),
+            Field::text("section", "Section").required().shown_if(|form| form.choice("kind") == "section"),
+        ]);
+    }
+    let defaults = assignment_settings(hw, model);
+    let own = extension.settings.unwrap_or_default();
+    fields.extend(settings_fields(&own, &defaults, &zone));
+    let name = if is_new(extension) { String::new() } else { format!(" for {}", target_label(extension)) };
+    let title = format!("Extension{name} in {}", hw.assignment);
+    let due = own.due.map_or(defaults.due_at_ms, |date| date.at_ms);
+    let closes = own.lock.map_or(defaults.lock_at_ms, |date| date.at_ms);
+    let (rebuild_hw, before) = (hw.clone(), extension.clone());
+    let (hw, extension) = (hw.clone(), extension.clone());
+    let rebuild_students = Rc::clone(&students);
+    FormScreen::new(title, "this", Form::new(fields), move |form| {
+        let target = target(&extension, form, &students);
+        let settings = settings(form)?;
+        if let Ok(seconds) = parse_length(&form.text("by")) {
+            if settings != own {
+                return Err(FieldError {
+                    field: "by",
+                    message: "Save this and the other changes one at a time.".into(),
+                });
+            }
+            let request = target.postpone(&hw.course, vec![hw.assignment.clone()], seconds, form.text("reason"));
+            return Ok(Job::save(Reviewed(request)).saying("Extension saved."));
+        }
+        let request = target.set(&hw, settings, extension.revision, form.text("reason"));
+        Ok(Job::change(Reviewed(request), |set, cx| {
+            cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default()))
+        }))
+    })
+    .on_conflict(Extensions::of(&rebuild_hw), move |all, typed, model| {
+        // If someone else ended the extension in the meantime, saving creates it again.
+        let ended = || v1::Override { settings: None, revision: 0, ..before.clone() };
+        let latest = target(&before, typed, &rebuild_students).find(&all).cloned().unwrap_or_else(ended);
+        let student = before.student.clone().or(latest.student);
+        Some(edit(&rebuild_hw, &v1::Override { student, ..latest }, model))
+    })
+    .zone(zone)
+    .note("Excused work does not count. Leave everything empty to apply the assignment's own dates.")
+    .confirm_if(move |form| earlier_date(form, "due", due).or_else(|| earlier_date(form, "lock", closes)))
+}
+
+fn describe_saved(extension: &v1::Override) -> String {
+    if extension.settings.is_some_and(|settings| settings.excused) {
+        format!("Excused: this work doesn't count for {}.", target_label(extension))
+    } else {
+        "Extension saved.".into()
+    }
+}
+
+/// Builds the field that names a student, and shows who is meant. A name that nobody in `students` has is left to the
+/// server, since the list may be out of date.
+fn student_field(students: &Rc<[v1::PersonRef]>) -> Field {
+    let (checked, explained) = (Rc::clone(students), Rc::clone(students));
+    let listed = |people: &[&v1::PersonRef]| {
+        let first: Vec<_> = people.iter().take(MAX_LISTED_NAMES).map(|person| names::with_username(person)).collect();
+        first.join(", ") + if people.len() > MAX_LISTED_NAMES { " and others" } else { "" }
+    };
+    Field::text("name", "Name")
+        .required()
+        .hint("the start of a name, or a username")
+        .check(move |typed| match &names::matching(typed, &checked)[..] {
+            [] | [_] => Ok(()),
+            several => Err(format!("Which one? {}", listed(several))),
+        })
+        .explain(move |typed, _| Some(listed(&names::matching(typed, &explained))).filter(|names| !names.is_empty()))
+}
+
+/// Returns whether the extension has no student or section yet.
+fn is_new(extension: &v1::Override) -> bool {
+    extension.student.is_none() && extension.section.is_empty()
+}
+
+/// Returns who the extension is for. For a new extension, that is read from the form.
+fn target(extension: &v1::Override, form: &Form, students: &[v1::PersonRef]) -> Target {
+    if !is_new(extension) {
+        return Target::of(extension);
+    }
+    if form.choice("kind") == "section" {
+        return Target { section: form.text("section"), ..Target::default() };
+    }
+    let user = match names::matching(&form.text("name"), students)[..] {
+        [student] => student.username.clone(),
+        _ => form.text("name"),
+    };
+    Target { user, ..Target::default() }
+}
+
+/// Returns the assignment's own settings from the cache, or empty settings if the assignment isn't cached.
+fn assignment_settings(hw: &AssignmentRef, model: &Model) -> v1::AssignmentSettings {
+    let assignments = model.cache.assignments.get(&hw.course).map(Vec::as_slice).unwrap_or_default();
+    let assignment = assignments.iter().find(|candidate| candidate.slug == hw.assignment);
+    assignment.and_then(|candidate| candidate.settings.clone()).unwrap_or_default()
+}
+
+fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSettings, zone: &TimeZone) -> [Field; 12] {
+    let date = |field: Field, date: Option<v1::OverriddenDate>, default_ms: Option<i64>| {
+        let default_label = default_ms.and_then(|ms| Timestamp::from_millisecond(ms).ok()).map_or_else(
+            || "the assignment's own".into(),
+            |time| time.to_zoned_datetime(zone.clone()).strftime("%Y-%m-%d %H:%M %Z").to_string(),
+        );
+        field
+            .date_value(date.and_then(|date| date.at_ms), zone)
+            .current_date(date.map_or(default_ms, |date| date.at_ms))
+            .hint(format!("+3d counts from now; empty: {default_label}"))
+    };
+    let due = settings.due.map_or(defaults.due_at_ms, |date| date.at_ms);
+    let never = |date: Option<v1::OverriddenDate>| date.is_some_and(|date| date.at_ms.is_none());
+    let time = Some(settings.extra_seconds).filter(|seconds| *seconds > 0).map(format_span).unwrap_or_default();
+    [
+        Field::text("by", "More time")
+            .hint("such as a week or 2d; moves the due and closing dates")
+            .check(|typed| parse_length(typed).map(|_| ()))
+            .explain(move |typed, ctx| {
+                let seconds = parse_length(typed).ok()?;
+                let after = lectern_text::dates::shift(
+                    due?,
+                    Span::new().days(seconds / 86_400).seconds(seconds % 86_400),
+                    &ctx.zone,
+                )?;
+                Some(format!("{} becomes {}", ctx.time(due?), ctx.time_and_zone(after)))
+            }),
+        date(Field::date("due", "Or due on"), settings.due, defaults.due_at_ms),
+        toggle("excused", "Excused", settings.excused),
+        toggle("no-due", "No due date at all", never(settings.due)),
+        date(Field::date("lock", "Closes"), settings.lock, defaults.lock_at_ms),
+        toggle("no-lock", "Never closes", never(settings.lock)),
+        date(Field::start_date("unlock", "Opens"), settings.unlock, defaults.unlock_at_ms),
+        toggle("no-unlock", "Open immediately", never(settings.unlock)),
+        Field::text("attempts", "More attempts").value(&settings.extra_attempts.to_string()).check(check_number),
+        Field::text("time", "More quiz time")
+            .value(&time)
+            .hint("such as 15m; extends a running attempt, too")
+            .check(|typed| parse_span(typed).map(|_| ())),
+        toggle("admitted", "Waive prerequisite", settings.admitted),
+        reason().required(),
+    ]
+}
+
+fn settings(form: &Form) -> Result<v1::OverrideSettings, FieldError> {
+    let date = |name: &str, never: &str| match (form.toggle(never), form.date(name)) {
+        (true, _) => Some(v1::OverriddenDate { at_ms: None }),
+        (false, None) => None,
+        (false, date) => Some(v1::OverriddenDate { at_ms: date }),
+    };
+    let extra_seconds = match &*form.text("time") {
+        "" => 0,
+        typed => parse_span(typed).map_err(|message| FieldError { field: "time", message })?,
+    };
+    Ok(v1::OverrideSettings {
+        unlock: date("unlock", "no-unlock"),
+        due: date("due", "no-due"),
+        lock: date("lock", "no-lock"),
+        extra_attempts: number(form, "attempts"),
+        excused: form.toggle("excused"),
+        admitted: form.toggle("admitted"),
+        extra_seconds,
+    })
+}
+
+/// Returns the name of the student or section that an extension applies to.
+pub fn target_label(extension: &v1::Override) -> String {
+    match &extension.student {
+        Some(student) => labels::name(Some(student)),
+        None => format!("all of {}", text::clean(&extension.section)),
+    }
+}

@@ -1,0 +1,133 @@
+//! The forms for a late rule, and for the course's allowances, weekends and holidays.
+
+use lectern_grading::late_rule::LATE_DAYS;
+use lectern_grading::late_text;
+use lectern_grading::late_text::format_holidays;
+use lectern_proto::v1;
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::days_off::{format_weekend, parse_holidays, parse_weekend};
+use super::{CourseRules, LateRules, Owner, Save};
+use crate::app::Job;
+use crate::ui::fields::{check_number, number, reason, split_names};
+use crate::ui::form::{FieldError, FormScreen};
+
+/// Builds the form for editing a late rule. Each of `late_text::OPTIONS` gets a form field with the same name.
+pub fn rule(rules: &LateRules, owner: &Owner) -> FormScreen {
+    let (before, source) = rules.rule(owner);
+    let policy = rules.policy();
+    let named: Vec<&str> = policy.allowances.iter().map(|allowance| &*allowance.name).collect();
+    let mut fields: Vec<Field> =
+        late_text::options(&before).into_iter().map(|(name, value)| option_field(name, &named).value(&value)).collect();
+    if matches!(owner, Owner::Assignment(_)) && !named.is_empty() {
+        let retake = owner.retake();
+        let choices = ["none"].iter().chain(&named).map(|name| (*name, *name));
+        fields.push(Field::choice("retake", "Retake uses", choices).value(retake.map_or("none", |it| &it.allowance)));
+        let units = retake.map_or(1, |it| it.units).to_string();
+        fields.push(Field::text("retake-units", "… units").value(&units).check(check_number));
+    }
+    fields.push(reason());
+    let (read, name, has_retakes) = (CourseRules { course: rules.course.clone() }, owner.name(), !named.is_empty());
+    let note = if source == *owner {
+        "Only the latest step reached applies.".to_owned()
+    } else {
+        format!("This is the rule of {}. If you change it here, {name} gets its own.", source.name())
+    };
+    let (rules, owner) = (rules.clone(), owner.clone());
+    FormScreen::new(format!("Late rule of {name}"), "the changed rule", Form::new(fields), move |form| {
+        let mut rule = before.clone();
+        for field in late_text::OPTIONS {
+            let value = if is_typed(field) { form.text(field) } else { form.choice(field).to_owned() };
+            late_text::set_option(&mut rule, field, &value).map_err(|message| FieldError { field, message })?;
+        }
+        let rule = Some(rule).filter(|rule| source == owner || *rule != before);
+        let mut change = rules.set_rule(&owner, rule, form.text("reason"));
+        if let Save::Assignment(v1::UpdateAssignmentRequest { settings: Some(settings), .. }) = &mut change
+            && has_retakes
+        {
+            let retake = v1::Retake { allowance: form.choice("retake").into(), units: number(form, "retake-units") };
+            settings.retake = Some(retake).filter(|retake| retake.allowance != "none");
+        }
+        Ok(Job::save(change).saying("Late rule saved."))
+    })
+    .on_conflict(read, move |latest, _, _| {
+        Some(rule(&latest, &latest.owners().into_iter().find(|owner| owner.name() == name)?))
+    })
+    .note(note)
+}
+
+/// Returns true if the option is edited in a text field, and false if it is picked from a list of choices.
+fn is_typed(option: &str) -> bool {
+    matches!(option, "steps" | "closes" | "unit" | "max-units" | "auto-extend")
+}
+
+fn option_field(name: &'static str, allowances: &[&str]) -> Field {
+    let typed = |label: &str, hint: &str| {
+        let check = move |typed: &str| late_text::set_option(&mut v1::LateRule::default(), name, typed);
+        Field::list(name, label).hint(hint).check(check)
+    };
+    let allowance = |label: &str| {
+        Field::choice(name, label, ["none", LATE_DAYS].iter().chain(allowances).map(|name| (*name, *name)))
+    };
+    let either = |label: &str, choices: [(&str, &str); 2]| Field::choice(name, label, choices);
+    let yes_or_no = |label: &str| either(label, [("false", "no"), ("true", "yes")]);
+    match name {
+        "steps" => typed("Steps", "such as deduct=10,every=1d,floor=50; after=3d,cap=0"),
+        "closes" => typed("Closes after", "from the due date: 0, 48h, 5wd (working days) or never"),
+        "days" => either("Days", [("calendar", "all days"), ("working", "working days")]),
+        "allowance" => allowance("Allowance"),
+        "unit" => typed("… unit covers", "such as 1d or 1h"),
+        "max-units" => typed("… at most", "units for one assignment; none: no limit"),
+        "when-empty" => either("… when empty", [("deduct", "deduct"), ("refuse", "refuse the work")]),
+        "team" => either("… in teams", [("each", "each pays alone"), ("all", "all must pay")]),
+        "paid-on-time" => yes_or_no("… is on time").hint("paid work counts as on time in calculated columns"),
+        "latest-counts" => yes_or_no("Latest counts").hint("a late attempt replaces one that was on time"),
+        "requests" => yes_or_no("Students can ask").hint("for an extension, before the due date"),
+        "auto-extend" => typed("… grant at once", "up to this much for each assignment, such as 24h, or none"),
+        "auto-allowance" => allowance("… paid by"),
+        _ => either("… a unit for", [("extension", "each extension"), ("day", "each day")]),
+    }
+}
+
+/// Builds the form for editing the course's per-student allowances (such as late days), weekends and holidays.
+pub fn settings(rules: &LateRules) -> FormScreen {
+    let policy = rules.policy();
+    let days = policy.days_off.clone().unwrap_or_default();
+    let allowances: Vec<String> = policy.allowances.iter().map(|it| format!("{}={}", it.name, it.units)).collect();
+    let form = Form::new([
+        Field::text("days", "Late days").value(&policy.late_days.to_string()).check(check_number),
+        Field::list("allowances", "Other allowances").value(&allowances.join(" ")).hint("such as retakes=2 tokens=4"),
+        Field::list("weekend", "Weekend").value(&format_weekend(&days.weekend)),
+        Field::list("holidays", "Holidays")
+            .value(&format_holidays(&days.holidays))
+            .hint("such as 2026-11-26 2026-12-21..2027-01-03"),
+        reason(),
+    ]);
+    let (read, rules) = (CourseRules { course: rules.course.clone() }, rules.clone());
+    FormScreen::new("Allowances and days off", "the changed settings", form, move |form| {
+        let error = |field| move |message| FieldError { field, message };
+        let mut weekend = parse_weekend(&form.text("weekend")).map_err(error("weekend"))?;
+        if weekend == [6, 7] {
+            weekend.clear();
+        }
+        let holidays = parse_holidays(&form.text("holidays")).map_err(error("holidays"))?.into_iter().collect();
+        let policy = v1::GradingPolicy {
+            late_days: number(form, "days"),
+            allowances: parse_allowances(&form.text("allowances")).map_err(error("allowances"))?,
+            days_off: Some(v1::DaysOff { weekend, holidays }).filter(|days| *days != v1::DaysOff::default()),
+            ..rules.policy()
+        };
+        Ok(Job::save(rules.set_policy(policy, form.text("reason"))).saying("Allowances and days off saved."))
+    })
+    .on_conflict(read, |latest, _, _| Some(settings(&latest)))
+    .note("Every student has these units. Weekends and holidays matter only to rules with working days.")
+}
+
+fn parse_allowances(typed: &str) -> Result<Vec<v1::Allowance>, String> {
+    let allowance = |part: String| {
+        let parsed = part.split_once('=').and_then(|(name, units)| Some((name.to_owned(), units.parse().ok()?)));
+        let (name, units) = parsed.ok_or_else(|| format!("Write `{part}` as a name and a number: retakes=2."))?;
+        Ok(v1::Allowance { name, units })
+    };
+    split_names(typed).into_iter().map(allowance).collect()
+}

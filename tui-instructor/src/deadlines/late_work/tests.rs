@@ -1,0 +1,16 @@
+use lectern_proto::v1;
+
+use super::{AllLateWork, accepted_message};
+use crate::tests::fake::{Call, Fake, data};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &AllLateWork| fake.if_busy(data::late_work_requests));
+    call.accept::<v1::DecideExtensionRequestRequest>();
+}
+
+#[test]
+fn message_says_when_earlier_attempt_still_counts() {
+    let message = |attempt| accepted_message(2, " of Ada", Some(v1::Counted { attempt, ..v1::Counted::default() }));
+    assert_eq!(message(1), "Accepted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
+    assert_eq!(message(2), "Accepted as attempt 2 of Ada.");
+}

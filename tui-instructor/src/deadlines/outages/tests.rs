@@ -1,0 +1,43 @@
+use lectern_proto::v1;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::testkit::Harness;
+
+use super::keys::{EXTEND, MORE_TIME};
+use super::{HOUR, Outages, Plan, default_extension_seconds};
+use crate::rule_change::Reviewed;
+use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
+use crate::tests::{keys, signed_in};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &Outages| fake.if_busy(dates::outages));
+    call.query(|_: &Plan| fake.if_busy(dates::outage_plan));
+    call.change(|_: &Reviewed<v1::ExtendForOutageRequest>| v1::ExtendForOutageResponse {
+        moved: dates::outage_plan().moved,
+    });
+}
+
+#[test]
+fn default_extension_rounds_up_to_hours() {
+    let extension_for =
+        |seconds: i64| default_extension_seconds(&v1::Outage { started_at_ms: 0, ended_at_ms: seconds * 1000 });
+    assert_eq!(
+        [extension_for(1), extension_for(3_600), extension_for(3_601), extension_for(i64::from(u32::MAX))],
+        [HOUR, HOUR, 2 * HOUR, 28 * 24 * HOUR]
+    );
+}
+
+#[test]
+fn extends_by_the_shown_plan_and_plans_again_after_a_conflict() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), super::screen::list("cs101"), NOW);
+    program.serve(&mut fake);
+    keys(&mut program, &mut fake, &format!("enter {} {}", MORE_TIME.keys[0], EXTEND.keys[0]));
+    program.keys("y");
+    let Reviewed(request) = program.last::<Reviewed<v1::ExtendForOutageRequest>>();
+    assert_eq!((request.extension.unwrap().extra_seconds, &*request.digest), (5 * HOUR, "d"));
+
+    let plans = program.sent::<Plan>().len();
+    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
+    program.answer_change::<Reviewed<v1::ExtendForOutageRequest>>(Err(stale));
+    assert_eq!(program.sent::<Plan>().len(), plans + 1);
+}

@@ -1,0 +1,133 @@
+//! Reads questions that another system exported.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use lectern_client::open_regular;
+use lectern_items::{Format, Imported, Note, Question, read_question_bytes, read_questions};
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Error, Query, Result, Session, input};
+
+use crate::app::Cx;
+use crate::ui::import::{Import, Preview, report};
+use crate::ui::labels::first_line;
+
+/// Reads questions from a file that another system exported, and sets `topics` and `difficulty` on every question.
+///
+/// The server validates the questions and returns them as the question bank would store them. Nothing is saved yet.
+/// Rejected questions are skipped with a note.
+pub async fn read(
+    course: &str,
+    file: &Path,
+    format: Option<Format>,
+    topics: &[String],
+    difficulty: u32,
+    session: &Session,
+) -> Result<Imported> {
+    let read = if file == Path::new("-") {
+        read_question_bytes(&input::read_bytes(file)?, format)
+    } else {
+        // Avoid loading the whole file: a course export can be large, and questions are a small part of it.
+        read_questions(open_regular(file).map_err(|error| Error::io(file, error))?, format)
+    };
+    let mut imported = read.map_err(|problem| Error::local_file(format!("{}: {}", file.display(), problem.message)))?;
+    for question in &mut imported.questions {
+        question.content.topics.extend_from_slice(topics);
+        question.content.difficulty = difficulty;
+    }
+    while !imported.questions.is_empty() {
+        let items: Vec<v1::ItemContent> = imported.questions.iter().map(|question| question.content.clone()).collect();
+        match session.call(v1::CheckItemsRequest { course: course.to_owned(), items }).await {
+            Ok(checked) => {
+                for (question, content) in imported.questions.iter_mut().zip(checked.items) {
+                    let has_weights = |item: &v1::ItemContent| item.options.iter().any(|option| option.weight != 0);
+                    if has_weights(&question.content) && !has_weights(&content) {
+                        let message = "the options' weights were left out, because the server is not upgraded yet";
+                        let location = question.location.clone();
+                        imported.notes.push(Note { location, message: message.into(), left_out: 0 });
+                    }
+                    question.content = content;
+                }
+                break;
+            }
+            Err(error) => skip_rejected(&mut imported, error)?,
+        }
+    }
+    Ok(imported)
+}
+
+/// Removes from `imported` the questions that the server rejected with `error`, and adds a note for each. Returns
+/// `error` if that error doesn't identify any question.
+fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
+    let parse_index = |location: &str| location.strip_prefix("line ")?.parse::<usize>().ok()?.checked_sub(1);
+    let refused: BTreeMap<usize, String> = match &error {
+        Error::Refused { reason, rows, .. } if reason == "BAD_ROWS" => {
+            rows.iter().filter_map(|row| Some((parse_index(&row.location)?, row.message.clone()))).collect()
+        }
+        Error::Refused { reason, message, .. } if reason == "INVALID_ARGUMENT" && imported.questions.len() == 1 => {
+            BTreeMap::from([(0, message.clone())])
+        }
+        _ => BTreeMap::new(),
+    };
+    let count = imported.questions.len();
+    for (index, why) in refused.into_iter().rev().filter(|(index, _)| *index < count) {
+        let location = imported.questions.remove(index).location;
+        imported.notes.push(Note { location, message: format!("a question was left out: {why}"), left_out: 1 });
+    }
+    if imported.questions.len() < count { Ok(()) } else { Err(error) }
+}
+
+/// The preview of an import from a file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PreviewImport {
+    pub course: String,
+    pub file: PathBuf,
+    /// The topics to give every question.
+    pub topics: Vec<String>,
+    pub difficulty: u32,
+}
+
+impl Query for PreviewImport {
+    type Output = Preview<v1::CreateItemsRequest>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let imported = read(&self.course, &self.file, None, &self.topics, self.difficulty, session).await?;
+        let count = |rows: usize| u32::try_from(rows).unwrap_or(u32::MAX);
+        let counts = vec![(count(imported.questions.len()), "added"), (count(imported.left_out()), "left out")];
+        let rows = imported.questions.iter().map(question_row).chain(imported.notes.iter().map(note_row)).collect();
+        let items = imported.questions.into_iter().map(|question| question.content).collect();
+        Ok(Preview { change: super::add(&self.course, items), rows, counts })
+    }
+}
+
+impl Import for v1::CreateItemsRequest {
+    fn finished(added: v1::CreateItemsResponse, cx: &mut Cx<'_>) {
+        report(&vec![(added.count, "added")], cx);
+    }
+}
+
+/// Builds the preview row for a question that would be added.
+fn question_row(question: &Question) -> v1::ImportRow {
+    let item = &question.content;
+    v1::ImportRow {
+        line: line_of(&question.location),
+        action: v1::ImportAction::Create.into(),
+        subject: super::kind_label(item),
+        message: first_line(&item.prompt),
+    }
+}
+
+/// Builds the preview row for a note. The note reports that the import skipped or altered a question.
+fn note_row(note: &Note) -> v1::ImportRow {
+    let action = if note.left_out > 0 { v1::ImportAction::Unspecified } else { v1::ImportAction::Update };
+    let message = if note.location.file.is_empty() { note.message.clone() } else { note.to_string() };
+    v1::ImportRow { line: line_of(&note.location), action: action.into(), message, ..Default::default() }
+}
+
+/// Returns a location's line number. Returns 0 if the import has several files, because line numbers from different
+/// files aren't comparable.
+fn line_of(location: &lectern_items::Location) -> u64 {
+    if location.file.is_empty() { location.line as u64 } else { 0 }
+}

@@ -1,0 +1,57 @@
+use lectern_proto::v1;
+use lectern_tui_kit::operation::Operation;
+
+use super::import::PreviewImport;
+use super::{Questions, Update, Updated};
+use crate::tests::fake::{Call, Fake, quizzes};
+use crate::tests::{keys, start_and_press};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &Questions| fake.if_busy(quizzes::items));
+    call.query(|import: &PreviewImport| quizzes::preview(&import.course, &import.topics));
+    call.change(|request: &v1::CreateItemsRequest| v1::CreateItemsResponse {
+        first_number: 4,
+        count: u32::try_from(request.items.len()).unwrap(),
+    });
+    call.change(|update: &Update| Updated { version: update.request.version + 1, ..Updated::default() });
+    call.accept::<v1::ArchiveItemRequest>();
+    call.change(|request: &v1::ReleaseItemsRequest| v1::ReleaseItemsResponse {
+        released: u32::try_from(request.items.len()).unwrap(),
+        held_back: Vec::new(),
+    });
+}
+
+#[test]
+fn imported_questions_match_their_preview() {
+    let (mut program, mut fake) = start_and_press("enter b i");
+    program.type_text("questions.zip");
+    program.keys("tab");
+    program.type_text("loops, lists");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("1 added, 1 left out");
+    assert!(!program.operations().iter().any(Operation::is_change));
+    keys(&mut program, &mut fake, "ctrl-s");
+    let request = program.last::<v1::CreateItemsRequest>();
+    assert_eq!(request.items[0].topics, ["loops", "lists"]);
+    program.assert_shows("Done: 1 added.");
+}
+
+/// On the grading screen, `p` only moves. Here it would give away an answer.
+#[test]
+fn releasing_question_needs_confirming() {
+    let (mut program, mut fake) = start_and_press("enter b p");
+    program.assert_shows("Release question 1");
+    assert!(!program.operations().iter().any(Operation::is_change));
+    keys(&mut program, &mut fake, "y");
+    assert!(matches!(&program.sent::<v1::ReleaseItemsRequest>()[..], [request] if !request.withdraw));
+}
+
+#[test]
+fn corrected_answer_key_says_whether_quizzes_were_regraded() {
+    for (is_regraded, message) in [(true, "version 2. Regraded quiz1."), (false, "version 2. Not regraded: quiz1.")] {
+        let (mut program, _) = start_and_press("enter b e");
+        program.keys("! ctrl-s");
+        program.answer_change::<Update>(Ok(Updated { version: 2, old_key_quizzes: vec!["quiz1".into()], is_regraded }));
+        program.assert_shows(message);
+    }
+}

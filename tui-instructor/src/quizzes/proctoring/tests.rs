@@ -1,0 +1,74 @@
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_tui_kit::testkit::Harness;
+
+use super::screen::LiveQuizScreen;
+use super::{Examinees, parse_minutes};
+use crate::app::Instructor;
+use crate::app::effects::{Effect, Message};
+use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
+use crate::tests::{keys, signed_in};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &Examinees| classroom::examinees(fake.scenario == Scenario::Busy));
+    call.accept::<v1::AddQuizTimeRequest>();
+    call.accept::<v1::ReopenQuizAttemptsRequest>();
+    call.accept::<v1::CreateAnnouncementRequest>();
+}
+
+fn open() -> (Harness<Instructor>, Fake) {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), LiveQuizScreen::new(AssignmentRef::new("cs101", "lab3")), NOW);
+    program.serve(&mut fake);
+    (program, fake)
+}
+
+#[test]
+fn live_quiz_screen_counts_down_and_reloads() {
+    let (mut program, _) = open();
+    program.assert_shows("1 under way, 1 finished, 1 not started");
+    program.assert_shows("10:00");
+    program.advance_time(61_000);
+    program.assert_shows("8:59");
+    let poll = program.take(|effect| *effect == Effect::Poll).unwrap();
+    program.finish(&poll, vec![Message::Paused]);
+    assert_eq!((program.effects().count(), program.pending().count()), (1, 1));
+}
+
+#[test]
+fn extra_quiz_time_goes_to_selected_section() {
+    let (mut program, mut fake) = open();
+    keys(&mut program, &mut fake, "v T");
+    program.type_text("10");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let request = program.last::<v1::AddQuizTimeRequest>();
+    let section = v1::ExamineeSelection { section: "Lab 1".into(), ..Default::default() };
+    assert_eq!((request.seconds, request.selection.as_ref()), (600, Some(&section)));
+}
+
+#[test]
+fn reopening_quiz_attempt_warns_if_results_are_visible() {
+    let (mut program, mut fake) = open();
+    keys(&mut program, &mut fake, "j r");
+    program.assert_shows("Results are already visible");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let request = program.last::<v1::ReopenQuizAttemptsRequest>();
+    assert_eq!((request.seconds, request.selection.clone().unwrap().users), (0, vec!["bob".to_owned()]));
+}
+
+#[test]
+fn announces_from_running_quiz() {
+    let (mut program, mut fake) = open();
+    keys(&mut program, &mut fake, "a");
+    program.assert_shows("the whole course");
+    program.type_text("Give whole minutes.");
+    keys(&mut program, &mut fake, "ctrl-s");
+    let [request] = &program.sent::<v1::CreateAnnouncementRequest>()[..] else { panic!("{:?}", program.operations()) };
+    assert_eq!((&*request.title, &*request.body), ("lab3", "Give whole minutes."));
+}
+
+#[test]
+fn bare_number_means_minutes() {
+    assert_eq!(["10", "90s", "1h"].map(parse_minutes), [Ok(600), Ok(90), Ok(3600)]);
+    assert!(["", "0", "-5", "soon", "99999999999"].map(parse_minutes).iter().all(Result::is_err));
+}

@@ -1,0 +1,117 @@
+//! Creates a quiz in several steps, which can be resumed.
+
+use lectern_cli::quizzes::quiz;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Result, Session};
+
+/// Returns the default assignment settings for a new quiz. The title is empty, and the points are set later from the
+/// questions.
+pub fn default_settings() -> v1::AssignmentSettings {
+    v1::AssignmentSettings { submission_types: vec![v1::SubmissionType::Quiz.into()], ..Default::default() }
+}
+
+/// Creates a quiz, or finishes creating one if an earlier run was interrupted.
+///
+/// The assignment stays unpublished until its questions are set, so students never see an incomplete quiz.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Create {
+    /// The course and the slug of the new quiz.
+    pub hw: AssignmentRef,
+    /// The settings of the quiz's assignment.
+    pub assignment: v1::AssignmentSettings,
+    /// The quiz's questions and rules.
+    pub quiz: v1::QuizSettings,
+}
+
+impl Change for Create {
+    type Output = v1::SetQuizResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let Self { hw, assignment, quiz } = self;
+        let published = assignment.published;
+        let hidden = v1::AssignmentSettings { published: false, ..assignment };
+        let request = v1::CreateAssignmentRequest {
+            course: hw.course.clone(),
+            slug: hw.assignment.clone(),
+            settings: Some(hidden.clone()),
+            ..Default::default()
+        };
+        if let Err(error) = session.call(request).await {
+            let incomplete =
+                if error.reason() == "DUPLICATE_NAME" { find_incomplete(&hw, &quiz, session).await } else { None };
+            let Some(v1::Quiz { revision, points_possible, .. }) = incomplete else { return Err(error) };
+            if revision > 0 {
+                update_assignment(&hw, |_| v1::AssignmentSettings { published, points_possible, ..hidden }, session)
+                    .await?;
+                return Ok(v1::SetQuizResponse { revision, points_possible });
+            }
+            update_assignment(&hw, |_| hidden, session).await?;
+        }
+        set_initial_questions(&hw, quiz, published, session).await
+    }
+}
+
+/// Returns the existing quiz with this name if an earlier run seems to have left it unfinished. A quiz looks unfinished
+/// if it has no questions yet, or if it matches `quiz_settings` but is still unpublished.
+async fn find_incomplete(
+    quiz: &AssignmentRef,
+    quiz_settings: &v1::QuizSettings,
+    session: &Session,
+) -> Option<v1::Quiz> {
+    let found = quiz::get(quiz, session).await.ok()?.quiz?;
+    let settings = lectern_cli::coursework::assignment::get(quiz, session).await.ok()?.settings?;
+    let is_match = found.settings.as_ref().is_some_and(|stored| settings_match(stored, quiz_settings));
+    (found.revision == 0 || (is_match && !settings.published)).then_some(found)
+}
+
+/// Returns true if the stored settings match the requested `quiz_settings`. Values that the request omits are ignored,
+/// because the server fills them in.
+fn settings_match(stored: &v1::QuizSettings, quiz_settings: &v1::QuizSettings) -> bool {
+    let mut quiz_settings = quiz_settings.clone();
+    for (entry, stored_entry) in
+        quiz_settings.entries.iter_mut().zip(&stored.entries).filter(|(entry, _)| entry.points == 0)
+    {
+        entry.points = stored_entry.points;
+    }
+    if quiz_settings.keep() == v1::KeepScore::Unspecified {
+        quiz_settings.keep = stored.keep;
+    }
+    quiz_settings == *stored
+}
+
+/// Sets the questions of a new quiz, then publishes the quiz if `published` is true.
+pub async fn set_initial_questions(
+    quiz: &AssignmentRef,
+    quiz_settings: v1::QuizSettings,
+    published: bool,
+    session: &Session,
+) -> Result<v1::SetQuizResponse> {
+    let response = session.call(super::set(quiz, quiz_settings, 0, String::new())).await?;
+    if published {
+        publish(quiz, session).await?;
+    }
+    Ok(response)
+}
+
+/// Publishes a quiz, which makes it visible to students.
+pub async fn publish(quiz: &AssignmentRef, session: &Session) -> Result<()> {
+    update_assignment(quiz, |settings| v1::AssignmentSettings { published: true, ..settings }, session).await
+}
+
+/// Fetches the quiz's assignment settings, passes them through `update`, and saves the result.
+async fn update_assignment(
+    quiz: &AssignmentRef,
+    update: impl FnOnce(v1::AssignmentSettings) -> v1::AssignmentSettings,
+    session: &Session,
+) -> Result<()> {
+    let current = lectern_cli::coursework::assignment::get(quiz, session).await?;
+    let request = v1::UpdateAssignmentRequest {
+        course: quiz.course.clone(),
+        assignment: quiz.assignment.clone(),
+        settings: current.settings.map(update),
+        revision: current.revision,
+        ..Default::default()
+    };
+    session.call(request).await.map(drop)
+}
