@@ -14,17 +14,35 @@ mod test_form;
 #[cfg(test)]
 pub mod tests;
 
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Change, Result, Session};
+use lectern_session::{Change, Query, Result, Session};
 use lectern_tui_kit::remote::Failure;
 
+use crate::assignments::blueprint::{Blueprint, Load};
 use crate::quizzes;
 use crate::quizzes::bank;
 use crate::rule_change::Reviewed;
 
 pub use outline::Part;
 pub use screen::BuilderScreen;
+
+/// A quiz's blueprint that also follows changes to the question bank.
+#[derive(Clone, Debug, PartialEq)]
+struct QuizAndBank(Load);
+
+impl Query for QuizAndBank {
+    type Output = Blueprint;
+    const EVENTS: &[EventKind] = &[EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        self.0.run(session).await
+    }
+}
 
 /// Adds a question to the bank, and then to the end of a quiz. The output says why the second step was refused.
 #[derive(Clone, Debug, PartialEq)]

@@ -9,6 +9,7 @@ use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::Table;
 
+use super::QuizAndBank;
 use super::keys::PICK_QUESTIONS_SCOPE;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::assignments::blueprint::Load;
@@ -27,7 +28,7 @@ struct List {
 
 impl Listing<Instructor> for List {
     type Row = v1::Item;
-    type Query = Load;
+    type Query = QuizAndBank;
 
     fn scope(&self) -> &'static Scope {
         &PICK_QUESTIONS_SCOPE
@@ -39,7 +40,7 @@ impl Listing<Instructor> for List {
             |it: &v1::Item| it.number.to_string(),
             "The question bank has no other questions.",
         );
-        LiveTable::with_rows(Load(self.hw.clone()), table, "the question bank", |quiz| {
+        LiveTable::with_rows(QuizAndBank(Load(self.hw.clone())), table, "the question bank", |quiz| {
             quiz.bank
                 .iter()
                 .filter(|item| quiz.entries().iter().all(|entry| entry.item != item.number))

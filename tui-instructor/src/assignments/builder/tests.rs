@@ -4,7 +4,7 @@ use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 
-use super::{AddQuestion, BuilderScreen, Part, SaveQuestion, half_done};
+use super::{AddQuestion, BuilderScreen, Part, QuizAndBank, SaveQuestion, half_done};
 use crate::app::Instructor;
 use crate::assignments::blueprint::{Blueprint, Load, WriteTests};
 use crate::rule_change::Reviewed;
@@ -13,6 +13,7 @@ use crate::tests::{fill, keys, signed_in};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|Load(hw): &Load| blueprint(hw, fake));
+    call.query(|QuizAndBank(Load(hw)): &QuizAndBank| blueprint(hw, fake));
     call.change(|change: &WriteTests| {
         fake.written_tests = Some(change.clone());
         v1::SetCheckerResponse::default()

@@ -73,7 +73,7 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
         }
         let request = target.set(&hw, settings, extension.revision, form.text("reason"));
         Ok(Job::change(Reviewed(request), |set, cx| {
-            cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default()))
+            cx.toast(Tone::Good, describe_saved(&set.r#override.unwrap_or_default()));
         }))
     })
     .on_conflict(Extensions::of(&rebuild_hw), move |all, typed, model| {

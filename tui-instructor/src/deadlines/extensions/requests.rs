@@ -3,7 +3,6 @@
 use lectern_cli::deadlines::extension_request::{describe, state};
 use lectern_grading::late_text::{format_duration, parse_length};
 use lectern_proto::v1;
-use lectern_session::Query;
 use lectern_session::args::AssignmentRef;
 use lectern_text::span;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -101,7 +100,7 @@ fn decision_form(request: &v1::TimeRequest, grant: bool) -> FormScreen {
         let mut decision = decide(hw, labels::username(request.student.as_ref()), seconds, form.text("answer"));
         decision.requested_at_ms = Some(request.requested_at_ms);
         Ok(Job::change(Reviewed(decision), |decided, cx| {
-            cx.toast(Tone::Good, describe(&decided.request.unwrap_or_default()))
+            cx.toast(Tone::Good, describe(&decided.request.unwrap_or_default()));
         }))
     })
     .note(note)

@@ -2,7 +2,6 @@
 
 use lectern_items::format_span;
 use lectern_proto::v1;
-use lectern_session::Query;
 use lectern_session::args::AssignmentRef;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};

@@ -3,7 +3,6 @@
 use lectern_cli::deadlines::late_rule::balances;
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
-use lectern_session::Query;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};
@@ -94,7 +93,7 @@ fn form(course: &str, student: v1::PersonRef, names: &[String]) -> FormScreen {
             reason: form.text("reason"),
         };
         Ok(Job::change(Reviewed(request), |given, cx| {
-            cx.toast(Tone::Good, given_message(&given.student.unwrap_or_default()))
+            cx.toast(Tone::Good, given_message(&given.student.unwrap_or_default()));
         }))
     })
 }

@@ -188,6 +188,7 @@ impl Query for CourseRules {
 
 /// Saves the settings that hold a late rule or an allowance.
 #[derive(Clone, Debug, PartialEq)]
+#[expect(clippy::large_enum_variant, reason = "only one exists at a time")]
 pub enum Save {
     Policy(v1::UpdateGradingPolicyRequest),
     Group(v1::UpdateAssignmentGroupRequest),

@@ -1,6 +1,5 @@
 //! The list of a course's late rules.
 
-use lectern_session::Query;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;

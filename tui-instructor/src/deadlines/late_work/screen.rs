@@ -1,7 +1,6 @@
 //! The list of late-work requests, where staff accept or decline work sent after an assignment closed.
 
 use lectern_proto::v1;
-use lectern_session::Query;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::{Screen, Tone};

@@ -2,7 +2,6 @@
 //! previews which dates would move and for whom. If the user confirms, exactly the previewed changes are applied.
 
 use lectern_proto::v1;
-use lectern_session::Query;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::{LiveData, Ticket};

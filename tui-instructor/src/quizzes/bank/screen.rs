@@ -111,8 +111,8 @@ impl BankScreen {
     }
 
     /// Switches to a shelf, or back to the active questions if that shelf is already shown.
-    fn toggle_shelf(&mut self, shelf: Shelf) {
-        self.shelf = if self.shelf == shelf { Shelf::Active } else { shelf };
+    fn toggle_shelf(&mut self, wanted: Shelf) {
+        self.shelf = if self.shelf == wanted { Shelf::Active } else { wanted };
         self.list.live().set(Questions::on(self.shelf, &self.course));
     }
 

@@ -1,7 +1,6 @@
 //! The list of a course's topics, starting with those that students find hardest.
 
 use lectern_proto::v1::TopicStanding;
-use lectern_session::Query;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
