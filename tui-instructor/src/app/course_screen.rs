@@ -1,40 +1,38 @@
 //! The course screen. Each tab holds a section. A section is a separate screen, created when its tab is first shown.
 
-use std::cell::Cell;
-
+use crate::admin::{audit};
+use crate::admin::audit::screen::{Audit};
+use crate::app::effects::{Message};
+use crate::app::model::{Cache, Model};
+use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment::keys::{ASSIGNMENTS_SCOPE};
+use crate::assignments::assignment::screen::{Assignments};
+use crate::courses::{course, materials};
+use crate::courses::materials::screen::{Materials};
+use crate::deadlines::late_work::screen::{Requests};
+use crate::legacy::listing::{screen_of};
+use crate::legacy::section_filter::{BySection};
+use crate::people::{roster};
+use crate::people::roster::screen::{People};
+use crate::results::gradebook::screen::{GradebookSection};
+use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE};
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 use lectern_cli::courses::course::{describe_storage, is_nearly_full};
-use lectern_client::WatchItem;
-use lectern_proto::v1;
+use lectern_client::{WatchItem};
+use lectern_proto::{v1};
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::listing::{ListingScreen};
 use lectern_tui_kit::operation::{Live, LiveData};
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::program::{KitAnswer};
+use lectern_tui_kit::remote::{RequestId};
+use lectern_tui_kit::render_context::{Canvas};
 use lectern_tui_kit::screen::{Screen, Unsaved};
 use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
-use lectern_tui_kit::text;
+use lectern_tui_kit::{text};
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
-
-use crate::admin::audit;
-use crate::app::effects::Message;
-use crate::app::model::{Cache, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
-use crate::assignments::assignment::screen::Assignments;
-use crate::courses::{course, materials};
-use crate::deadlines::late_work::screen::Requests;
-use crate::deadlines::outages::screen::Outages;
-use crate::legacy::listing::screen_of;
-use crate::legacy::section_filter::BySection;
-use crate::people::roster;
-use crate::results::gradebook::screen::GradebookSection;
-use crate::ui::keys::{
-    ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE,
-};
+use std::cell::{Cell};
 
 /// The sections of the course screen, in tab order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,7 +142,7 @@ impl CourseScreen {
                 slug,
             ))),
             Section::Gradebook => Box::new(GradebookSection::new(slug)),
-            Section::Requests => Box::new(screen_of(Requests::new(slug))),
+            Section::Requests => Box::new(crate::deadlines::late_work::screen::list(slug)),
             Section::Audit => Box::new(audit::screen::list(slug)),
         }
     }
@@ -231,7 +229,7 @@ impl Screen<Instructor> for CourseScreen {
             NEXT_SECTION => self.show(self.active_tab + 1, cx),
             PREVIOUS_SECTION => self.show(self.active_tab + Section::ALL.len() - 1, cx),
             SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
-            OUTAGES => cx.push(screen_of(Outages { course: self.slug.clone() })),
+            OUTAGES => cx.push(crate::deadlines::outages::screen::list(&self.slug)),
             COURSE_SETTINGS => {
                 if let Some(course) = cx.model.cache.courses.get(&self.slug) {
                     cx.push(course::form::edit(course));

@@ -1,10 +1,14 @@
 //! Opens screens for the features that those screens depend on.
 
-use lectern_proto::v1;
-
-use super::Cx;
+use crate::app::{Cx};
+use crate::assignments::{builder};
+use crate::assignments::builder::{BuilderScreen, Part};
+use crate::people::student::screen::{StudentScreen};
+use crate::quizzes::bank::{SelectedQuestions};
+use lectern_proto::{v1};
+use lectern_session::args::{AssignmentRef};
+use super::{Cx};
 use super::course_screen::{CourseScreen, Section};
-use crate::people::student::screen::StudentScreen;
 
 /// Opens a course at its assignments.
 pub fn course(course: &str, cx: &mut Cx<'_>) {
@@ -29,4 +33,25 @@ pub fn threads(course: &str, cx: &mut Cx<'_>) {
 /// Opens a course at the threads that wait for an answer.
 pub fn unanswered_threads(course: &str, cx: &mut Cx<'_>) {
     cx.push(CourseScreen::open_threads(course));
+}
+
+
+/// Opens the builder at an assignment's rubric.
+pub fn builder_at_rubric(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::NewCriterion));
+}
+
+/// Opens the builder at a quiz's rules.
+pub fn builder_at_rules(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    cx.push(BuilderScreen::new(hw.clone(), Part::Rules));
+}
+
+/// Opens the form for a new quiz.
+pub fn new_quiz(course: &str, selected: &SelectedQuestions, cx: &mut Cx<'_>) {
+    builder::new_quiz::open(course, selected, cx);
+}
+
+/// Opens a course's regrade requests.
+pub fn regrades(course: &str, cx: &mut Cx<'_>) {
+    cx.push(crate::legacy::listing::screen_of(crate::grading::regrades::screen::Regrades::new(course)));
 }

@@ -1,16 +1,14 @@
 //! The home screen's list of the user's pending tasks, across all courses.
 
-use lectern_proto::v1;
-use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::text;
+use crate::app::{Cx, open};
+use crate::grading::marking::queue::{QueueScreen};
+use crate::grading::regrades::screen::{Regrades};
+use crate::legacy::listing::{screen_of};
+use lectern_proto::{v1};
+use lectern_tui_kit::render_context::{RenderContext};
+use lectern_tui_kit::{text};
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
-
-use crate::app::{Cx, open};
-use crate::deadlines::extensions::requests::TimeRequests;
-use crate::grading::marking::queue::QueueScreen;
-use crate::grading::regrades::screen::Regrades;
-use crate::legacy::listing::screen_of;
 
 /// The user is reminded to publish an assignment if it is due within this time.
 const PUBLISH_WITHIN_MS: i64 = 7 * 24 * 3_600_000;
@@ -62,7 +60,7 @@ impl Task {
     pub fn open(&self, cx: &mut Cx<'_>) {
         let course = &self.course;
         match (self.kind, self.assignment.clone()) {
-            (Kind::Extensions, _) => cx.push(screen_of(TimeRequests::new(course))),
+            (Kind::Extensions, _) => cx.push(crate::deadlines::extensions::requests::list(course)),
             (Kind::LateWork, _) => open::late_work_requests(course, cx),
             (Kind::Threads, _) => open::unanswered_threads(course, cx),
             (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),

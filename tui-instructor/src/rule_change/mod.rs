@@ -13,17 +13,17 @@ mod question;
 pub mod screen;
 mod writes;
 
-use lectern_cli::coursework::assignment;
-use lectern_proto::v1;
-use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::grade_rule::How;
-use lectern_proto::v1::rule_change::Request;
-use lectern_session::args::AssignmentRef;
+use lectern_cli::coursework::{assignment};
+use lectern_proto::{v1};
+use lectern_proto::v1::change_grades_request::{What};
+use lectern_proto::v1::grade_rule::{How};
+use lectern_proto::v1::rule_change::{Request};
 use lectern_session::{Error, Result, Session};
+use lectern_session::args::{AssignmentRef};
 use lectern_text as text;
 
 pub use args::{ConsentArgs, ImportArgs};
-pub use command::{Reviewed, apply, apply_all, confirm_import};
+pub use command::{Reviewed, apply, apply_all, confirm_import, user};
 pub use impact::{Impact, preview};
 pub use old_servers::check_server;
 pub use question::{Answer, Prompt, Question, User};
@@ -122,23 +122,6 @@ async fn scaling(
         ..Default::default()
     };
     Ok((from > 0 && to > 0 && from != to).then_some((request, from, to)))
-}
-
-/// Returns a regrade request for each quiz that was scored with the updated question's old answer key.
-pub fn regrades(update: &v1::UpdateItemRequest, response: &v1::UpdateItemResponse) -> Vec<v1::RegradeItemRequest> {
-    let regrade = |quiz: &String| v1::RegradeItemRequest {
-        course: update.course.clone(),
-        assignment: quiz.clone(),
-        regrade: Some(v1::ItemRegrade {
-            item: update.number,
-            rule: v1::RegradeRule::NewKey.into(),
-            version: response.version,
-            ..Default::default()
-        }),
-        reason: "the answer key was corrected".into(),
-        ..Default::default()
-    };
-    response.old_key_quizzes.iter().map(regrade).collect()
 }
 
 /// Returns the error for a feature that needs a server of version 0.3.

@@ -1,39 +1,32 @@
 //! The course tab that lists assignments.
 
-use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::listing::Listing;
-use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Tone};
-use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::form::Form;
-use lectern_tui_kit::widgets::list::List;
-use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::{Line, Span};
-
-use super::keys::{
-    ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES,
-    QUIZ, TOPICS,
-};
-use super::{batch, form};
 use crate::app::effects::{Change, Effect, Made, Message, Read};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::builder::{BuilderScreen, Part};
-use crate::deadlines::extensions::screen::Overrides;
-use crate::deadlines::late_rules::screen::LateRuleList;
-use crate::grading::marking::queue::QueueScreen;
+use crate::grading::marking::queue::{QueueScreen};
 use crate::legacy::form::{FormAction, FormScreen};
-use crate::legacy::listing::screen_of;
-use crate::quizzes::bank::screen::BankScreen;
-use crate::quizzes::mastery::screen::Topics;
-use crate::quizzes::quiz::screen::QuizScreen;
-use crate::results::formulas::admissions::Admissions;
+use crate::legacy::listing::{screen_of};
+use crate::quizzes::bank::screen::{BankScreen};
+use crate::quizzes::quiz::screen::{QuizScreen};
+use crate::results::formulas::admissions::{Admissions};
+use crate::ui::{charts, labels};
 use crate::ui::fields::{name_confirmation, reason};
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
-use crate::ui::{charts, labels};
+use lectern_proto::{v1};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::confirmed_change::{ConfirmedChange};
+use lectern_tui_kit::listing::{Listing};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::{RenderContext};
+use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::{text};
+use lectern_tui_kit::widgets::form::{Form};
+use lectern_tui_kit::widgets::list::{List};
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::{Line, Span};
+use super::{batch, form};
+use super::keys::{ADD_QUIZ, ADMISSIONS, ASSIGNMENTS_SCOPE, ATTENDANCE, BANK, DUPLICATE, LATE_RULES, MEETING, MOVE_DATES, OVERRIDES, QUIZ, TOPICS};
 
 /// Lists a course's assignments.
 pub struct Assignments {
@@ -215,12 +208,12 @@ impl Listing<Instructor> for Assignments {
             (ADD_QUIZ, _) => cx.push(form::create_quiz(&self.course, cx.model)),
             (MEETING, _) => crate::assignments::attendance::meeting::open(&self.course, rows.table().rows(), cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
-            (LATE_RULES, _) => cx.push(screen_of(LateRuleList { course: self.course.clone() })),
-            (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
+            (LATE_RULES, _) => cx.push(crate::deadlines::late_rules::screen::list(&self.course)),
+            (TOPICS, _) => cx.push(crate::quizzes::mastery::screen::list(&self.course)),
             (OVERRIDES, Some(assignment)) => {
                 // The form for a new extension finds students by name.
                 crate::people::roster::load(&self.course, cx);
-                cx.push(screen_of(Overrides { hw: hw(assignment) }));
+                cx.push(crate::deadlines::extensions::screen::list(&hw(assignment)));
             }
             (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),

@@ -1,28 +1,30 @@
 //! One student's page: grades, extensions, late days and questions.
 
-use lectern_proto::v1;
+use crate::app::{Cx, Instructor, Job};
+use crate::app::effects::{Message};
+use crate::app::model::{AssignmentRef, Model};
+use crate::assignments::assignment::{batch};
+use crate::deadlines::extensions::{Extensions, self};
+use crate::grading::marking::screen::{GradingScreen};
+use crate::results::formulas::course_grade::{CourseGradeScreen};
+use crate::ui::{charts, labels};
+use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
+use lectern_client::{WatchItem};
+use lectern_proto::{v1};
 use lectern_tui_kit::action::{Action, OPEN, Scope, panel_index};
-use lectern_tui_kit::operation::LiveData;
+use lectern_tui_kit::operation::{LiveData};
+use lectern_tui_kit::remote::{RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{Screen};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
-use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::{text};
+use lectern_tui_kit::widgets::{Part};
+use lectern_tui_kit::widgets::live_table::{LiveTable};
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
-
-use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
 use super::{LATE_JOINER_REASON, Student, StudentReport, StudentWork, thread_state};
-use crate::app::model::{AssignmentRef, Model};
-use crate::app::{Cx, Instructor, Job};
-use crate::assignments::assignment::batch;
-use crate::deadlines::extensions::{self, Extensions};
-use crate::grading::marking::screen::GradingScreen;
-use crate::results::formulas::course_grade::CourseGradeScreen;
-use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, NEXT_PANEL, OVERRIDE, SELECT_ROW};
-use crate::ui::{charts, labels};
+use super::keys::{EXCUSE_LATE_JOINER, EXTRA_TIME, STUDENT_SCOPE};
 
 /// The minimum width for showing the student's questions beside their work instead of below it.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 160;
@@ -82,12 +84,7 @@ impl StudentScreen {
         if slugs.len() > 1 {
             cx.push(batch::more_time(&self.course, slugs, vec![self.student.clone()]));
         } else if let Some(hw) = slugs.pop().map(|slug| self.hw(slug)) {
-            let student = self.student.clone();
-            cx.start(Job::query(Extensions::of(&hw), move |all, cx| {
-                let is_theirs = |it: &v1::Override| it.student.as_ref().is_some_and(|it| it.user_id == student.user_id);
-                let existing = all.into_iter().find(is_theirs).unwrap_or_default();
-                cx.push(extensions::screen::form(&hw, &v1::Override { student: Some(student), ..existing }, cx.model));
-            }));
+            crate::deadlines::extensions::form::open(hw, self.student.clone(), cx);
         }
     }
 
