@@ -1,6 +1,7 @@
 //! The destinations of the finder: courses, their screens, assignments, materials and people.
 
 use lectern_proto::v1;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::shared::SharedScreens;
@@ -65,12 +66,12 @@ type OpenFn = fn(String, &mut Cx<'_>);
 const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("New assignment", "add create", |course, cx| cx.push(assignment::form::create(&course, cx.model))),
     ("Question bank", "quiz items", |course, cx| cx.push(BankScreen::new(&course))),
-    ("Regrade requests", "regrades", |course, cx| cx.push(screen_of(Regrades::new(&course)))),
+    ("Regrade requests", "regrades", |course, cx| cx.push(ListScreen::new(Regrades::new(&course)))),
     ("Extension requests", "more time", |course, cx| cx.push(screen_of(TimeRequests::new(&course)))),
     ("Late rules", "penalty policy", |course, cx| cx.push(screen_of(LateRuleList { course }))),
     ("Late days", "allowances", |course, cx| cx.push(screen_of(Balances { course }))),
     ("Groups and weights", "policy drops scheme", |course, cx| cx.push(screen_of(Groups { course }))),
-    ("Formulas", "columns result table", |course, cx| cx.push(screen_of(Formulas { course }))),
+    ("Formulas", "columns result table", |course, cx| cx.push(ListScreen::new(Formulas::new(&course)))),
     ("Final grades", "registrar end of term", |course, cx| cx.push(FinalGradesScreen::new(&course))),
     ("Statistics", "histogram distribution", |course, cx| {
         cx.push(StatisticsScreen::new(AssignmentRef { course, assignment: String::new() }));

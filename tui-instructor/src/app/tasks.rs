@@ -1,5 +1,6 @@
 //! The tasks that the finder offers on every screen. If a word finds several, the earlier one comes first.
 
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::place::{COURSE, Place, Task};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::shared::account;
@@ -154,7 +155,7 @@ pub const TASKS: &[Task<Instructor>] = &[
     Task::new("Decide extension requests", COURSE, "extend requests {}", "grant decline approve")
         .opens(|it, cx| cx.push(screen_of(TimeRequests::new(&it.name)))),
     Task::new("Decide regrade requests", COURSE, "regrade list {}", "grant decline answer appeal remark")
-        .opens(|it, cx| cx.push(screen_of(Regrades::new(&it.name)))),
+        .opens(|it, cx| cx.push(ListScreen::new(Regrades::new(&it.name)))),
     Task::new("Decide on late work", COURSE, "late-work list {}", "grant decline accept requests submissions")
         .opens(|it, cx| cx.push(CourseScreen::new(&it.name, Section::Requests))),
     Task::new(

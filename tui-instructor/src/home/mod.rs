@@ -13,6 +13,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
@@ -322,7 +323,7 @@ impl Screen<Instructor> for HomeScreen {
             REQUESTS => self.open(Section::Requests, cx),
             REGRADES => {
                 if let Some(course) = self.course_for_regrades() {
-                    cx.push(screen_of(Regrades::new(&course.slug)));
+                    cx.push(ListScreen::new(Regrades::new(&course.slug)));
                 }
             }
             WAITING => self.open_work_to_grade(cx),

@@ -1,6 +1,7 @@
 //! The home screen's list of the user's pending tasks, across all courses.
 
 use lectern_proto::v1;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -66,7 +67,7 @@ impl Task {
             (Kind::Extensions, _) => cx.push(screen_of(TimeRequests::new(course))),
             (Kind::LateWork, _) => cx.push(CourseScreen::new(course, Section::Requests)),
             (Kind::Threads, _) => cx.push(CourseScreen::open_threads(course)),
-            (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),
+            (Kind::Regrades, _) => cx.push(ListScreen::new(Regrades::new(course))),
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
             (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment)),
             _ => cx.push(CourseScreen::new(course, Section::Assignments)),

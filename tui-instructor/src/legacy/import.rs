@@ -19,7 +19,7 @@ use ratatui::text::{Line, Span};
 
 use super::form::{FieldError, FormAction, FormScreen};
 use crate::app::effects;
-use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Preview, Read};
+use crate::app::effects::{Change, ImportFiles, Made, Message, Preview};
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
 use crate::courses::course;
@@ -134,21 +134,6 @@ impl PreviewScreen {
         Self { preview, refused, table, importing: ConfirmedChange::default() }
     }
 
-    /// Requests a new preview of a bulk grade change, after someone else changed a grade. Reuses the rows already
-    /// parsed instead of reading the file again.
-    fn refresh_preview(&self, cx: &mut Cx<'_>) {
-        let (request, excuses) = match &self.preview.change {
-            Change::ChangeGrades(request) => (request, Vec::new()),
-            // An import with scores by criterion can't be refreshed, because that would require reading the file again.
-            Change::ImportGrades { request, excuses, criteria } if criteria.requests.is_empty() => {
-                (request, excuses.clone())
-            }
-            _ => return,
-        };
-        let request = Box::new(v1::ChangeGradesRequest { plan: Vec::new(), ..request.clone() });
-        cx.request(Effect::Read(Read::Preview(ImportFiles::Grades { request, file: None, excuses })));
-    }
-
     fn format_totals(sums: &[(u32, &'static str)]) -> String {
         sums.iter().map(|(count, label)| format!("{count} {label}")).collect::<Vec<_>>().join(", ")
     }
@@ -203,9 +188,6 @@ impl Screen<Instructor> for PreviewScreen {
             _ => return,
         };
         let Some(made) = self.importing.finish(request, result.map(|made| *made), cx) else {
-            if self.importing.failure().is_some_and(|failure| failure.has_reason("STALE_REVISION")) {
-                self.refresh_preview(cx);
-            }
             return;
         };
         if let Made::CopyCourse(slug) = &made {

@@ -25,7 +25,7 @@ fn only_shown_screen_reloads_after_submission() {
     let (mut program, _) = start_and_press("enter enter");
     program.change(event(EventKind::Submission));
     let asked = reads(&program);
-    assert!(asked.iter().any(|read| matches!(read, Read::Submissions(_))), "{asked:?}");
+    assert!(program.pending().any(|it| it.get::<crate::grading::submissions::Submissions>().is_some()));
     assert!(!asked.iter().any(|read| matches!(read, Read::Home | Read::Agenda(_) | Read::Assignments(_))), "{asked:?}");
 }
 

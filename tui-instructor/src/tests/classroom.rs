@@ -128,17 +128,6 @@ fn reopening_quiz_attempt_warns_if_results_are_visible() {
 }
 
 #[test]
-fn instructor_can_submit_files_for_student() {
-    let (mut program, mut fake) = start_and_press("enter enter U");
-    program.type_text("main.py");
-    program.keys("tab tab");
-    program.type_text("mailed");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::SubmitFiles { paths, request }) = fake.changes.last() else { panic!("{}", program.screen()) };
-    assert_eq!((paths.len(), request.reason.as_str(), request.submitted_at_ms), (1, "mailed", None));
-}
-
-#[test]
 fn announcement_can_be_limited_to_one_section() {
     let (mut program, mut fake) = start_and_press("enter 5 a alt-p");
     program.assert_shows("Only the section Section A sees it.");
@@ -155,16 +144,4 @@ fn announces_from_running_quiz() {
     keys(&mut program, &mut fake, "ctrl-s");
     let [Change::CreateAnnouncement(request)] = &fake.changes[..] else { panic!("{}", program.screen()) };
     assert_eq!((&*request.title, &*request.body), ("lab3", "Give whole minutes."));
-}
-
-#[test]
-fn submissions_show_who_is_excused() {
-    let (mut program, mut fake) = start_and_press("enter");
-    program.keys("enter");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Overrides(Ok(all)) = message {
-            all[0].settings.get_or_insert_default().excused = true;
-        }
-    });
-    program.assert_shows("excused");
 }

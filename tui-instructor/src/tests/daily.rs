@@ -2,32 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use lectern_proto::{POINT, v1};
+use lectern_proto::v1;
 use lectern_tui_kit::keymap::Keymap;
-use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::testkit::Harness;
 use lectern_tui_kit::theme::ThemeName;
 
 use super::fake::{Fake, NOW, Scenario, event};
-use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
+use super::{at_home, keys, settle_altered, signed_in, start_and_press};
 use crate::app::effects::{Change, Effect, Message, Read};
 use crate::app::keys::SCOPES;
 use crate::app::program::Instructor;
 use crate::home::HomeScreen;
 
 const DAY: i64 = 24 * 3_600_000;
-
-/// Returns the student, assignment and score of each typed score that the server received.
-fn typed_scores(fake: &Fake) -> Vec<(&str, &str, i64)> {
-    let mut scores = Vec::new();
-    for change in &fake.changes {
-        if let Change::SetScore(it) = change {
-            scores.push((&*it.work_ref.user, &*it.work_ref.hw.assignment, it.score));
-        }
-    }
-    scores
-}
 
 fn several(fake: &Fake) -> &[Change] {
     let Some(Change::Several(changes)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -75,82 +63,6 @@ fn home_throttles_reloads_during_burst_of_submissions() {
         fake.answer(effect)
     });
     assert_eq!(charts, 2, "the last change is shown after the cooldown");
-}
-
-#[test]
-fn scores_can_be_typed_into_successive_gradebook_cells() {
-    let (_, fake) = start_and_press("enter 6 e 7 , 5 enter enter 9 tab 2 up");
-    assert_eq!(typed_scores(&fake), [("ada", "hw1", 75_000), ("chen", "hw1", 9 * POINT), ("chen", "hw2", 2 * POINT)]);
-}
-
-/// A reload can put a different student under the cursor. If typing continued, that student would get the next score.
-#[test]
-fn score_entry_stops_if_reload_moves_selection() {
-    let (mut program, mut fake) = start_and_press("enter 6 e 7");
-    program.change(event(v1::EventKind::Enrollment));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Gradebook(Ok(page)) = message {
-            page.rows.retain(|row| row.student.as_ref().is_some_and(|student| student.username != "ada"));
-        }
-    });
-    keys(&mut program, &mut fake, "enter 8 enter");
-    assert_eq!(typed_scores(&fake), [("ada", "hw1", 7 * POINT)]);
-    program.assert_shows("The gradebook changed.");
-}
-
-#[test]
-fn typed_score_above_maximum_needs_confirming() {
-    let (mut program, mut fake) = start_and_press("enter 6 e 1 5 0 enter");
-    program.assert_shows("150 is too high.");
-    keys(&mut program, &mut fake, "backspace enter");
-    program.assert_shows("15 is above the maximum of 10.");
-    assert!(fake.changes.is_empty());
-    keys(&mut program, &mut fake, "y");
-    assert_eq!(typed_scores(&fake), [("ada", "hw1", 15 * POINT)]);
-}
-
-#[test]
-fn typing_ex_as_score_excuses_student() {
-    let (program, fake) = start_and_press("enter 6 e q enter");
-    program.assert_shows("Type a score such as 7.5");
-    assert!(fake.changes.is_empty());
-    let (_, fake) = start_and_press("enter 6 e E X enter");
-    assert!(matches!(&fake.changes[..], [Change::Excuse { users, .. }] if *users == ["u00"]), "{:?}", fake.changes);
-}
-
-#[test]
-fn refused_score_stays_in_its_cell() {
-    let (mut program, mut fake) = start_and_press("enter 6 e 8");
-    program.keys("enter");
-    program.settle(|effect| match effect {
-        Effect::Change { .. } => Some(vec![Message::Changed(Err(Failure::local("somebody else changed it")))]),
-        other => fake.answer(other),
-    });
-    program.assert_shows("8?");
-    keys(&mut program, &mut fake, "esc esc");
-    program.assert_shows("1 typed score");
-    keys(&mut program, &mut fake, "n k e enter");
-    assert_eq!(typed_scores(&fake), [("ada", "hw1", 8 * POINT)]);
-    program.assert_hides("8?");
-}
-
-#[test]
-fn gradebook_filters_by_section_and_id() {
-    let (mut program, mut fake) = start_and_press("enter");
-    program.keys("6");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Gradebook(Ok(page)) = message {
-            for (index, row) in page.rows.iter_mut().enumerate() {
-                (row.section, row.sis_user_id) = (["Lab A", "Lab B"][index % 2].into(), format!("s{index:02}"));
-            }
-        }
-    });
-    program.keys("v v");
-    program.assert_shows("Gradebook of Lab B");
-    program.assert_hides("Ada Lovelace");
-    program.keys("v / s 0 2");
-    program.assert_shows("Chen Ning");
-    program.assert_hides("Blaise Pascal");
 }
 
 #[test]
@@ -249,12 +161,6 @@ fn extra_time_can_be_granted_from_student_page() {
 }
 
 #[test]
-fn submission_list_can_download_all_work() {
-    let (_, fake) = start_and_press("enter enter E enter");
-    assert!(matches!(fake.changes.last(), Some(Change::FetchWork(_, dir)) if dir.ends_with("cs101-hw1")));
-}
-
-#[test]
 fn global_search_finds_students_and_screens() {
     for (query, expected) in [("s7001", "2 Questions"), ("late days", "Allowances in cs101")] {
         let (mut program, mut fake) = start_and_press(":");
@@ -262,24 +168,6 @@ fn global_search_finds_students_and_screens() {
         keys(&mut program, &mut fake, "enter");
         program.assert_shows(expected);
     }
-}
-
-#[test]
-fn paper_exam_lists_students_despite_having_no_submissions() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = settled(&mut fake);
-    for key in ["enter", "enter", "enter"] {
-        program.keys(key);
-        settle_altered(&mut program, &mut fake, |message| match message {
-            Message::Assignments(Ok(all)) => {
-                all[0].settings.get_or_insert_default().submission_types = vec![v1::SubmissionType::OnPaper.into()];
-            }
-            Message::Work(_, Ok(work)) => work.submission.attempt = 0,
-            _ => {}
-        });
-    }
-    program.assert_hides("Nothing was submitted");
-    program.assert_shows("Dorothy Vaughan");
 }
 
 #[test]
@@ -328,34 +216,6 @@ fn common_keys_are_consistent_across_screens() {
 fn key_bindings_from_previous_release_still_load() {
     let file = "[gradebook]\nexport = ['e']\ncurve = ['x']\n[assignments]\ndelete = ['d']\n[home]\ncalendar = ['1']";
     assert!(Keymap::new(SCOPES, file).is_ok());
-}
-
-#[test]
-fn corrected_score_waits_for_previous_save() {
-    let (mut program, mut fake) = start_and_press("enter 6 e");
-    program.keys("7 enter up 8 enter");
-    assert_eq!(program.effects().filter(|effect| matches!(effect, Effect::Change { .. })).count(), 1);
-    program.serve(&mut fake);
-    assert_eq!(typed_scores(&fake), [("ada", "hw1", 7 * POINT), ("ada", "hw1", 8 * POINT)]);
-    let [Change::SetScore(first), Change::SetScore(second)] = &fake.changes[..] else { panic!("{:?}", fake.changes) };
-    assert_ne!(first.base_revision, second.base_revision);
-}
-
-#[test]
-fn assignment_stays_selected_when_columns_shift() {
-    let (mut program, mut fake) = start_and_press("enter 6 e tab");
-    program.change(event(v1::EventKind::Assignment));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Gradebook(Ok(page)) = message {
-            page.columns.remove(0);
-            for row in &mut page.rows {
-                row.cells.remove(0);
-            }
-        }
-    });
-    program.keys("2 enter");
-    program.settle(|effect| if matches!(effect, Effect::Change { .. }) { fake.answer(effect) } else { None });
-    assert_eq!(typed_scores(&fake), [("ada", "hw2", 2 * POINT)]);
 }
 
 /// The home screen shows both courses and tasks. If it reloaded only one of these lists, the counts in a course's row

@@ -4,14 +4,12 @@
 use std::path::PathBuf;
 
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::Work;
 use lectern_tui_kit::shared::{self, discussion};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, NOW, PAGE_SIZE, Scenario, event, me};
+use super::fake::{Fake, NOW, Scenario, event, me};
 use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
-use crate::app::effects::{Change, Effect, ImportFiles, Message, Read};
+use crate::app::effects::{Change, Effect, Message, Read};
 use crate::app::model::Model;
 use crate::app::program::Instructor;
 use crate::home::HomeScreen;
@@ -353,119 +351,6 @@ fn edits_announcement_and_shows_latest_version() {
         }
     });
     program.assert_shows("edited by Tom Kilburn");
-}
-
-#[test]
-fn exports_gradebook_to_csv_file() {
-    let (mut program, mut fake) = start_and_press("enter 6 E");
-    program.assert_shows("gradebook-cs101.csv");
-    program.keys("ctrl-s");
-    let written = program.effects().find_map(|effect| match effect {
-        Effect::WriteFile { path, bytes } => Some((path.display().to_string(), bytes.clone())),
-        _ => None,
-    });
-    assert_eq!(written, Some(("gradebook-cs101.csv".into(), b"Student,ID\n".to_vec())));
-    program.serve(&mut fake);
-    program.assert_shows("Saved as gradebook-cs101.csv; only you can read it.");
-}
-
-#[test]
-fn exports_scores_as_workbook() {
-    let (mut program, _) = start_and_press("enter 6 l l Q");
-    program.keys("backspace backspace backspace");
-    program.type_text("xlsx");
-    program.keys("ctrl-s");
-    let is_workbook = |effect: &Effect| matches!(effect, Effect::WriteFile { bytes, .. } if bytes.starts_with(b"PK"));
-    assert!(program.effects().any(is_workbook));
-}
-
-#[test]
-fn export_using_template_file_is_previewed() {
-    let (mut program, _) = start_and_press("enter 6 B");
-    program.type_text("canvas.csv");
-    program.keys("ctrl-s");
-    let paths = program.effects().find_map(|effect| match effect {
-        Effect::Read(Read::Preview(ImportFiles::Like { like, path, .. })) => Some((like.clone(), path.clone())),
-        _ => None,
-    });
-    assert_eq!(paths, Some(("canvas.csv".into(), "upload-cs101.csv".into())));
-}
-
-/// Answers effects until the program is idle. Returns the tokens of the gradebook pages that it requested.
-fn pages_read(program: &mut Harness<Instructor>, fake: &mut Fake) -> Vec<String> {
-    let mut page_tokens = Vec::new();
-    program.settle(|effect| {
-        if let Effect::Read(Read::Gradebook(_, page_token)) = effect {
-            page_tokens.push(page_token.clone());
-        }
-        fake.answer(effect)
-    });
-    page_tokens
-}
-
-/// Each page is shown as it arrives. A grade change reloads only the visible page, and an enrolment change reloads all
-/// pages.
-#[test]
-fn gradebook_loads_and_refreshes_by_page() {
-    let mut fake = Fake { students: 3 * PAGE_SIZE, ..Fake::new(Scenario::Busy) };
-    let mut program = settled(&mut fake);
-    keys(&mut program, &mut fake, "enter");
-    program.keys("6");
-    let first =
-        program.take(|effect| matches!(effect, Effect::Read(Read::Gradebook(..)))).expect("the gradebook is requested");
-    let Work::Program(effect) = &first.work else { panic!("{first:?}") };
-    program.finish(&first, fake.answer(effect).expect("the cluster answers"));
-    program.assert_shows("Ada Lovelace");
-    program.assert_shows("50 students loaded, more are coming");
-    assert_eq!(pages_read(&mut program, &mut fake), ["50", "100"]);
-    program.assert_hides("more are coming");
-
-    program.change(event(v1::EventKind::Grade));
-    assert_eq!(pages_read(&mut program, &mut fake), [""]);
-    program.keys("G");
-    assert_eq!(pages_read(&mut program, &mut fake), ["100"], "a stale page reloads when it becomes visible");
-    program.change(event(v1::EventKind::Enrollment));
-    assert_eq!(pages_read(&mut program, &mut fake), ["", "100", "50"], "an enrollment change reloads every page");
-}
-
-#[test]
-fn curve_can_subtract_points() {
-    let (mut program, _) = start_and_press("enter 6 l l ~");
-    program.type_text("-2");
-    program.keys("shift-tab");
-    program.type_text("question 3 was published before");
-    program.keys("ctrl-s");
-    let how = program.effects().find_map(|effect| match effect {
-        Effect::Read(Read::Preview(ImportFiles::Grades { request, .. })) => match &request.what {
-            Some(v1::change_grades_request::What::Rule(rule)) => rule.how,
-            _ => None,
-        },
-        _ => None,
-    });
-    assert_eq!(how, Some(v1::grade_rule::How::Add(-2 * POINT)));
-}
-
-#[test]
-fn stale_curve_preview_is_reloaded() {
-    let (mut program, mut fake) = start_and_press("enter 6 u");
-    let with_plan = |plan: u8| {
-        move |message: &mut Message| {
-            if let Message::Preview(Ok(preview)) = message {
-                let request = v1::ChangeGradesRequest { plan: vec![plan], ..Default::default() };
-                preview.change = Change::ChangeGrades(request);
-            }
-        }
-    };
-    program.keys("enter");
-    settle_altered(&mut program, &mut fake, with_plan(1));
-    program.keys("ctrl-s");
-    let sent = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("the change is sent");
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("grades changed since you looked") };
-    program.finish(&sent, vec![Message::Changed(Err(stale))]);
-    settle_altered(&mut program, &mut fake, with_plan(2));
-    program.assert_shows("Failed: grades changed since you looked");
-    keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::ChangeGrades(request)) if request.plan == [2]));
 }
 
 #[test]

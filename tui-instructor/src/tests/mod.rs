@@ -1,7 +1,6 @@
 //! Tests that run the program without a terminal, clock or network. Each test sends key presses, then checks the
 //! resulting effects and rendered screens.
 
-mod attempts;
 mod builder;
 mod changes;
 mod checks;
@@ -9,19 +8,14 @@ mod classroom;
 mod consent;
 mod daily;
 pub mod fake;
-mod final_grades;
 mod flows;
-mod formulas;
-mod grading;
 mod guide;
 mod late;
-mod marking;
 mod people;
 pub mod pictures;
 mod quizzes;
 mod random;
 mod situations;
-mod slow;
 mod tasks;
 mod teams;
 mod writing;

@@ -7,26 +7,28 @@ use super::fake::{Fake, Scenario, event, rubric};
 use super::{keys, settle_altered, settled, start_and_press};
 use crate::app::effects::{Change, Effect, Message, Read};
 use crate::app::program::Instructor;
+use crate::grading::submissions::Submissions;
+use crate::ui::records::GradebookPage;
 
-/// Strips the numeric suffix from student names, so that several students share a name.
-fn strip_name_suffixes(message: &mut Message) {
-    let shorten = |person: &mut v1::PersonRef| {
-        person.name = person.name.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end().to_owned();
-    };
-    match message {
-        Message::Submissions(_, Ok(rows)) => rows.iter_mut().filter_map(|row| row.submitter.as_mut()).for_each(shorten),
-        Message::Gradebook(Ok(page)) => page.rows.iter_mut().filter_map(|row| row.student.as_mut()).for_each(shorten),
-        _ => {}
-    }
+/// Removes the number that makes a fake student's name unique.
+fn strip_name_suffix(person: &mut v1::PersonRef) {
+    person.name = person.name.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end().to_owned();
 }
 
 /// Presses the keys in `pressed` in a course where up to three students share a name.
 fn with_duplicate_names(pressed: &str) -> Harness<Instructor> {
     let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
+    let mut rows = fake.submissions();
+    rows.iter_mut().filter_map(|row| row.submitter.as_mut()).for_each(strip_name_suffix);
+    let mut page = super::fake::data::gradebook(fake.students, "");
+    page.rows.iter_mut().filter_map(|row| row.student.as_mut()).for_each(strip_name_suffix);
     for key in pressed.split_whitespace() {
         program.keys(key);
-        settle_altered(&mut program, &mut fake, strip_name_suffixes);
+        program.serve_with(&mut fake, |call| {
+            call.query(|_: &Submissions| rows.clone());
+            call.query(|_: &GradebookPage| page.clone());
+        });
     }
     program
 }
@@ -190,27 +192,6 @@ fn shows_notice_when_weights_are_scaled() {
     });
     program.assert_shows("The weights add up to 90 %, so they are scaled:");
     program.assert_shows("homework 66.67 %");
-}
-
-#[test]
-fn export_of_final_grades_warns_about_ungraded_work() {
-    let (mut program, mut fake) = start_and_press("enter 6 R");
-    program.assert_shows("Not graded or not posted yet: hw1 (4 to grade");
-    keys(&mut program, &mut fake, "ctrl-s");
-    program.assert_shows("Saved as final-cs101.csv");
-    program.assert_shows("hw1 (4 to grade");
-}
-
-#[test]
-fn gradebook_lists_ungrouped_assignments() {
-    let (mut program, mut fake) = start_and_press("enter");
-    program.keys("6");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Gradebook(Ok(page)) = message {
-            page.columns[8].group_id.clear();
-        }
-    });
-    program.assert_shows("In no group, and not counted: hw9.");
 }
 
 #[test]

@@ -188,23 +188,6 @@ fn policy_and_group_forms_merge_concurrent_changes() {
 }
 
 #[test]
-fn comment_on_regrade_is_kept_after_a_grade_conflict() {
-    let (mut program, mut fake) = start_and_press("R y 8 tab");
-    program.type_text("You are right.");
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Regrades(Ok(threads)) = message {
-            for regrade in threads.iter_mut().filter_map(|it| it.regrade.as_mut()) {
-                regrade.grade_revision = 5;
-            }
-        }
-    });
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::DecideRegrade(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!((&*request.body, request.score, request.grade_revision), ("You are right.", Some(8 * POINT), 5));
-}
-
-#[test]
 fn course_form_preserves_concurrent_syllabus_edit() {
     let change = resave_after_conflict("enter S tab end", "!", |message| {
         if let Message::Course(Ok(course)) = message {
@@ -217,7 +200,7 @@ fn course_form_preserves_concurrent_syllabus_edit() {
 }
 
 #[test]
-fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
+fn edits_to_extensions_are_merged_after_conflict() {
     let change = resave_after_conflict("enter o enter shift-tab", "ill", |message| {
         let Message::Overrides(Ok(all)) = message else { return };
         for it in all {
@@ -228,31 +211,6 @@ fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
     let Change::SetOverride(request) = change else { panic!("{change:?}") };
     let attempts = request.settings.map(|settings| settings.extra_attempts);
     assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
-
-    let change = resave_after_conflict("enter 6 M shift-tab", "an appeal", |message| {
-        let Message::Gradebook(Ok(page)) = message else { return };
-        for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
-            total.override_revision = 5;
-        }
-    });
-    let Change::SetFinalGrade(request) = change else { panic!("{change:?}") };
-    assert_eq!((&*request.reason, request.base_revision), ("an appeal", 5));
-}
-
-#[test]
-fn final_grade_form_refreshes_calculated_grade() {
-    let (mut program, mut fake) = start_and_press("enter 6 M shift-tab");
-    program.type_text("an appeal");
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, |message| {
-        let Message::Gradebook(Ok(page)) = message else { return };
-        for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
-            total.r#final = Some(8_750);
-        }
-    });
-    program.assert_shows("Calculated: 87.5 %.");
-    program.size = (40, 12);
-    program.assert_shows("Others changed this. The form now has");
 }
 
 /// Moving a team member affects only the intended student, even if another user has reordered the members.

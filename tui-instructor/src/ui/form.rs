@@ -33,8 +33,8 @@ pub struct FieldError {
     pub message: String,
 }
 
-/// Converts the form's input into the job that saves it.
-type BuildFn = Box<dyn Fn(&Form) -> Result<Job, FieldError>>;
+/// Acts on the form's input, usually by starting the job that saves it.
+type BuildFn = Box<dyn Fn(&Form, &mut Cx<'_>) -> Result<Ticket<()>, FieldError>>;
 /// Starts fetching the latest version of the edited item. The returned function builds a form from it, once it is there.
 type ReloadFn = Box<dyn Fn(&mut Cx<'_>) -> LatestFn>;
 /// Returns `None` while the latest version is loading, and `Some(None)` if it gives no form.
@@ -79,12 +79,35 @@ impl FormScreen {
         form: Form,
         build: impl Fn(&Form) -> Result<Job, FieldError> + 'static,
     ) -> Self {
+        Self::with(
+            title.into(),
+            unsaved_label,
+            form,
+            Box::new(move |form, cx| Ok(cx.start(build(form)?.quiet().closing()))),
+        )
+    }
+
+    /// Creates a form that saves nothing, and is replaced by the screen from `build`.
+    pub fn opening<S: Screen<Instructor> + 'static>(
+        title: String,
+        unsaved_label: &'static str,
+        form: Form,
+        build: impl Fn(&Form) -> Result<S, FieldError> + 'static,
+    ) -> Self {
+        let open: BuildFn = Box::new(move |form, cx| {
+            cx.replace(build(form)?);
+            Ok(Ticket::default())
+        });
+        Self::with(title, unsaved_label, form, open)
+    }
+
+    fn with(title: String, unsaved_label: &'static str, form: Form, build: BuildFn) -> Self {
         Self {
-            title: title.into(),
+            title,
             unsaved_label,
             form,
             zone: TimeZone::UTC,
-            build: Box::new(build),
+            build,
             on_conflict: None,
             latest: None,
             conflict_notice: None,
@@ -221,8 +244,8 @@ impl FormScreen {
     }
 
     fn send_checked(&mut self, cx: &mut Cx<'_>) {
-        let job = match (self.build)(&self.form) {
-            Ok(job) => job,
+        self.sending = match (self.build)(&self.form, cx) {
+            Ok(ticket) => ticket,
             Err(error) => {
                 self.form.set_error(error.field, &error.message);
                 return;
@@ -231,7 +254,6 @@ impl FormScreen {
         self.failure = None;
         self.conflict_notice = None;
         self.latest = None;
-        self.sending = cx.start(job.quiet().closing());
         self.form.set_busy(true);
     }
 

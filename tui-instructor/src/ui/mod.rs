@@ -13,6 +13,7 @@ pub mod labels;
 pub mod names;
 pub mod pick;
 pub mod private_files;
+pub mod records;
 pub mod section_filter;
 pub mod table_file;
 pub mod writing;

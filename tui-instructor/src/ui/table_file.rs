@@ -5,10 +5,13 @@ use std::path::Path;
 use lectern_cli::coursework::transfer;
 use lectern_client::Destination;
 use lectern_session::args::ForceArg;
-use lectern_session::{Error, Result};
+use lectern_session::{Error, Result, Session, output};
 use lectern_table::{split, to_xlsx};
+use lectern_text as text;
+use serde_json::json;
 
-use crate::grading::offline::unescape_cell;
+/// Leading characters that need escaping: those that start a spreadsheet formula, and the escaping apostrophe itself.
+const ESCAPED_PREFIXES: [char; 7] = ['=', '+', '-', '@', '\t', '\r', '\''];
 
 /// The kinds of exported table. The kind determines which columns of a workbook hold numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,6 +77,36 @@ pub fn is_xlsx(path: &Path) -> Result<bool> {
 pub fn destination(path: Option<&Path>, force: ForceArg) -> Result<Option<Destination>> {
     path.map(is_xlsx).transpose()?;
     transfer::output_destination(path, force)
+}
+
+/// Writes an export to the given file, or to standard output if there is none.
+pub fn write(
+    kind: Export,
+    csv: &[u8],
+    destination: Option<Destination>,
+    path: Option<&Path>,
+    force: ForceArg,
+    session: &Session,
+) -> Result<()> {
+    let (Some(destination), Some(path)) = (destination, path) else {
+        output::bytes(csv);
+        return Ok(());
+    };
+    let bytes = kind.encode(csv, path)?;
+    destination.write(&bytes, force.force)?;
+    let value = json!({"path": path.display().to_string(), "bytes": bytes.len()});
+    session.show(value, || format!("Exported to {} ({}).", path.display(), text::size(bytes.len() as u64)))
+}
+
+/// Escapes text for a CSV cell, so that spreadsheets don't treat it as a formula.
+pub fn escape_cell(text: &str) -> String {
+    if text.starts_with(ESCAPED_PREFIXES) { format!("'{text}") } else { text.to_owned() }
+}
+
+/// Undoes [`escape_cell`].
+pub fn unescape_cell(cell: &str) -> String {
+    let bare = cell.strip_prefix('\'').filter(|rest| rest.starts_with(ESCAPED_PREFIXES));
+    bare.unwrap_or(cell).to_owned()
 }
 
 #[cfg(test)]

@@ -100,6 +100,18 @@ pub(super) fn for_ticket<P: SharedScreens, T: 'static>(operation: Operation<P>, 
     launch(operation, None, cx, |answer, _| (answer.map(erased::output), false))
 }
 
+/// Starts a query, and passes its result to `then`.
+pub(super) fn with_result<P: SharedScreens, Q: Query>(
+    query: Q,
+    cx: &mut Cx<'_, P>,
+    then: impl FnOnce(Result<Q::Output, Failure>, &mut Cx<'_, P>) + 'static,
+) -> Ticket<()> {
+    launch(Operation::query(query), None, cx, |answer, cx| {
+        then(answer.map(erased::output), cx);
+        (Ok(()), true)
+    })
+}
+
 /// Hands an operation to the event loop. `finish` returns the ticket's result, and whether it has reported a failure.
 fn launch<P: SharedScreens, T: 'static>(
     operation: Operation<P>,

@@ -23,6 +23,7 @@ pub use ticket::Ticket;
 
 pub(crate) use job::Started;
 
+use crate::remote::Failure;
 use crate::screen::Cx;
 use crate::shared::SharedScreens;
 
@@ -40,6 +41,24 @@ impl<P: SharedScreens> Cx<'_, P> {
     /// Runs a query once. The screen takes the result from the ticket, and reports a failure itself.
     pub fn fetch<Q: Query>(&mut self, query: Q) -> Ticket<Q::Output> {
         job::for_ticket(Operation::query(query), self)
+    }
+
+    /// Runs a query once, and passes its output or its failure to `then`.
+    pub fn fetch_then<Q: Query>(
+        &mut self,
+        query: Q,
+        then: impl FnOnce(Result<Q::Output, Failure>, &mut Cx<'_, P>) + 'static,
+    ) -> Ticket<()> {
+        job::with_result(query, self, then)
+    }
+
+    /// Like [`Cx::fetch_then`], but goes on if this screen closes.
+    pub fn fetch_for_model<Q: Query>(
+        &mut self,
+        query: Q,
+        then: impl FnOnce(Result<Q::Output, Failure>, &mut Cx<'_, P>) + 'static,
+    ) {
+        job::with_result(query, &mut self.for_model(), then);
     }
 
     /// Makes a change. The screen takes the result from the ticket, and reports a failure itself.

@@ -247,7 +247,7 @@ macro_rules! changes {
                     Made::ChangeGrades(changed)
                 }
                 Change::PostAll(course) => {
-                    Made::PostAll(check_auth(final_grades::post_all(&course, session).await, reply).await?)
+                    Made::PostAll(check_auth(lectern_session::Change::apply(final_grades::PostAll { course }, session).await, reply).await?)
                 }
                 Change::SaveFile { path, bytes } => {
                     crate::ui::private_files::write(&path, &bytes)?;

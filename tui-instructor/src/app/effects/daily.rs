@@ -14,7 +14,7 @@ use super::{Change, Env, Made, consent};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
 use crate::deadlines::extensions;
-use crate::grading::{offline, submissions};
+use crate::grading::{grades, offline};
 
 /// A course's assignments and its number of pending extension requests, for the home screen.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -141,8 +141,7 @@ pub(super) async fn set_score(
     reply: &Reply<Instructor>,
 ) -> Result<v1::SetGradeResponse, Failure> {
     let TypedScore { work_ref: WorkRef { hw, user }, score, base_revision, attempts } = typed;
-    let (attempt, grade) =
-        check_auth(submissions::command::current_attempt_and_grade(&hw, &user, session).await, reply).await?;
+    let (attempt, grade) = check_auth(grades::current_attempt_and_grade(&hw, &user, session).await, reply).await?;
     if attempt > attempts {
         return Err(Failure::local("the student has just submitted new work"));
     }
@@ -181,7 +180,7 @@ pub(super) async fn excuse(
 
 /// Saves an assignment's submissions to `dir`, and returns a summary with any warnings.
 pub(super) async fn fetch_work(hw: &AssignmentRef, dir: &Path, session: &Session) -> lectern_session::Result<String> {
-    let fetched = offline::fetch_into(hw, dir, session).await?;
+    let fetched = lectern_session::Change::apply(offline::Download::new(hw.clone(), dir.into()), session).await?;
     let submissions = text::count(fetched.students, "submission", "submissions");
     let summary = format!("Saved {submissions} and grades.csv in {}.", dir.display());
     Ok([vec![summary], fetched.warnings].concat().join(" "))

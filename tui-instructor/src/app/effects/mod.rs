@@ -11,27 +11,24 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use lectern_cli::coursework::{folder, local_drafts};
-use lectern_extract::Notebook;
+use lectern_cli::coursework::folder;
 use lectern_proto::v1;
 use lectern_session::Session;
-use lectern_sis::Excuse;
 use lectern_tui_kit::confirmed_change::SendChange;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
-use lectern_tui_kit::shared::{self, ChangeWatcher, call, call_with_key, check_auth};
+use lectern_tui_kit::shared::{self, ChangeWatcher, check_auth};
 
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
 use crate::courses::folder::CopyOptions;
+use crate::grading::marking;
 use crate::grading::marking::grade_drafts::Drafts;
 use crate::grading::marking::line_comments::LineRef;
-use crate::grading::marking::{grade_drafts, retry};
 use crate::rule_change::Plan;
 use crate::ui::private_files;
 
-pub use crate::grading::marking::work::MAX_SHOWN_FILES;
 pub use changes::{Change, Made};
 #[cfg(test)]
 pub use daily::{Agenda, Directory};
@@ -187,39 +184,8 @@ pub enum ImportFiles {
         /// The difficulty to give to all imported questions.
         difficulty: u32,
     },
-    /// An export of Canvas or Moodle to fill in. It changes nothing on the server, but is previewed like an import.
-    Like {
-        /// The course.
-        course: String,
-        /// The only assignment to fill in, or empty for all.
-        assignment: String,
-        /// The other system's export.
-        like: PathBuf,
-        /// The file to create.
-        path: PathBuf,
-    },
-    /// The registrar's file of final grades, if some accounts have no SIS id. It changes nothing on the server.
-    Registrar {
-        /// The course.
-        course: String,
-        /// The registrar's list with the missing ids.
-        list: Option<PathBuf>,
-        /// Whether to leave out students who still have no id.
-        without_others: bool,
-        /// The file to create.
-        path: PathBuf,
-    },
     /// A course copy. It needs no file, but is previewed like an import.
     Copy(CopyOptions),
-    /// A bulk grade change, defined either by a file or by the request alone.
-    Grades {
-        /// The request, without the file's contents.
-        request: Box<v1::ChangeGradesRequest>,
-        /// A CSV file with grades, if any.
-        file: Option<PathBuf>,
-        /// Students to excuse as part of the change.
-        excuses: Vec<Excuse>,
-    },
 }
 
 /// The preview of an import. The preview includes the `Change` that applies the import, so the files are only read
@@ -232,39 +198,6 @@ pub struct Preview {
     pub rows: Vec<v1::ImportRow>,
     /// Summary counts with their labels, such as `3 invited`.
     pub counts: Vec<(u32, &'static str)>,
-}
-
-/// A student's attempt at an assignment, usually the one that counts. The attempt number is 0 if nothing was submitted.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Work {
-    /// The attempt's submission.
-    pub submission: v1::Submission,
-    /// The number of attempts that the student has made.
-    pub attempts: u32,
-    /// Which attempt counts, and why.
-    pub counted: v1::Counted,
-    /// The attempt's rubric scores, if the assignment has a rubric.
-    pub marking: Option<v1::Marking>,
-    /// The attempt's automatic test results, if the assignment has tests.
-    pub check: Option<Box<v1::Check>>,
-}
-
-/// The content of a submitted file.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FileText {
-    /// Plain text.
-    Text(String),
-    /// A notebook, split into cells.
-    Notebook(Notebook),
-    /// Text extracted from a PDF's pages, or the list of files in an archive. An external viewer shows such files
-    /// better.
-    Pages(String),
-    /// The file has no text to show, and must be opened in an external viewer.
-    Other,
-    /// The file is too large or damaged. Contains the reason.
-    Refused(String),
-    /// The file couldn't be downloaded.
-    Failed(Failure),
 }
 
 impl SendChange<Instructor> for Change {
@@ -300,8 +233,6 @@ pub struct Env {
     /// The user's session with the cluster.
     pub session: Session,
     follower: ChangeWatcher,
-    /// Ensures that files are downloaded one at a time, in request order.
-    pub download_lock: tokio::sync::Mutex<()>,
     /// The ids of completed uploads, keyed by the idempotency key of the change that needed the upload.
     uploaded: Mutex<BTreeMap<String, String>>,
     /// The user's decisions about changes of rules, by idempotency key.
@@ -311,13 +242,7 @@ pub struct Env {
 impl Env {
     /// Creates the environment for a session.
     pub fn new(session: Session) -> Self {
-        Self {
-            session,
-            follower: ChangeWatcher::default(),
-            download_lock: tokio::sync::Mutex::default(),
-            uploaded: Mutex::default(),
-            plans: Mutex::default(),
-        }
+        Self { session, follower: ChangeWatcher::default(), uploaded: Mutex::default(), plans: Mutex::default() }
     }
 
     /// Uploads the files that a change needs, and returns the upload id. `key` is the change's idempotency key. A retry
@@ -367,39 +292,18 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
             Message::Changed(Box::pin(reply.retry_if_closed(attempt)).await.map(Box::new))
         }
         Effect::Grade { key, work_ref, request } => {
-            let attempt = || call_with_key(session, &key, request.clone(), reply);
-            let on_retry =
-                |failure| reply.send(Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure });
-            let result = retry::until_decided(attempt, on_retry, tokio::time::sleep).await;
-            let result = result.map(|answer| answer.grade.unwrap_or_default());
-            Message::Graded { place: work_ref, key, result }
+            marking::effects::save_grade(key, work_ref, request, session, reply).await
         }
         Effect::Marks { key, work_ref, request } => {
-            let attempt = || call_with_key(session, &key, request.clone(), reply);
-            let on_retry =
-                |failure| reply.send(Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure });
-            let result = retry::until_decided(attempt, on_retry, tokio::time::sleep).await.map(Box::new);
-            Message::Marked { place: work_ref, key, result }
+            marking::effects::save_marks(key, work_ref, request, session, reply).await
         }
         Effect::LineComment { key, line_ref, request } => {
-            let attempt = || call_with_key(session, &key, request.clone(), reply);
-            let result = retry::until_decided(attempt, |_| std::future::ready(()), tokio::time::sleep).await;
-            Message::Noted { spot: line_ref, key, result: result.map(|answer| answer.comments) }
+            marking::effects::save_line_comment(key, line_ref, request, session, reply).await
         }
-        Effect::Hold(WorkRef { hw, user }) => {
-            let AssignmentRef { course, assignment } = hw.clone();
-            let request = v1::HoldGradingRequest { course, assignment, user, ..Default::default() };
-            // The hold is only informational, so nothing waits for this call and failures aren't shown.
-            let answer = call(session, request, reply).await;
-            Message::Holds(hw, answer.map(|answer| answer.holds))
-        }
-        Effect::LoadDrafts { username, hw } => {
-            let drafts = local_drafts::read(grade_drafts::path(session, &username, &hw)).await;
-            Message::Recalled(hw, drafts)
-        }
+        Effect::Hold(work_ref) => marking::effects::hold(work_ref, session, reply).await,
+        Effect::LoadDrafts { username, hw } => marking::effects::load_drafts(&username, hw, session).await,
         Effect::SaveDrafts { username, hw, before, drafts } => {
-            let succeeded = grade_drafts::replace(grade_drafts::path(session, &username, &hw), before, drafts).await;
-            Message::Kept(hw, succeeded)
+            marking::effects::save_drafts(&username, hw, before, drafts, session).await
         }
         Effect::WriteFile { path, bytes } => {
             Message::Written(private_files::write(&path, &bytes).map(|()| std::path::absolute(&path).unwrap_or(path)))

@@ -7,44 +7,28 @@ use lectern_client::Progress;
 use lectern_items::{Note, Question, kind_name};
 use lectern_proto::v1;
 use lectern_session::{Session, pages};
-use lectern_sis::{Excuse, Note as FileNote, Teams, read_people, read_teams};
-use lectern_text::format::points;
+use lectern_sis::{Note as FileNote, Teams, read_people, read_teams};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::daily::{self, Agenda, Charts, Directory};
-use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work};
+use super::{Change, Env, ImportFiles, Made, Preview, QuestionUse, QuizResults};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
 use crate::assignments::builder::blueprint::Blueprint;
 use crate::autograding;
 use crate::autograding::command::RerunStatus;
 use crate::courses::folder;
-use crate::grading::bulk::grade_file;
-use crate::grading::grades::command::EXCUSED_NOTE;
-use crate::grading::marking::grade_drafts::Drafts;
-use crate::grading::marking::line_comments::LineRef;
-use crate::grading::marking::work;
+use crate::grading::marking;
 use crate::grading::rubrics::criteria;
-use crate::grading::rubrics::criteria::CriteriaImport;
-use crate::grading::similar;
-use crate::grading::similar::{CompareOptions, Comparison, PairDetails};
-use crate::grading::submissions::diff;
-use crate::grading::submissions::diff::{Base, Diff};
 use crate::people::roster::registrar;
 use crate::people::roster::registrar::{RosterImportOptions, RosterImportPlan};
 use crate::people::student;
 use crate::people::student::StudentReport;
 use crate::quizzes::bank;
 use crate::quizzes::bank::command::first_line;
-use crate::results::final_grades;
-use crate::results::final_grades::registrar_file::RegistrarFile;
-use crate::results::final_grades::{Report, registrar_file};
-use crate::results::gradebook::fill;
-use crate::results::gradebook::fill::FilledExport;
 use crate::rule_change::Prompt;
-use crate::ui::table_file::Export;
 
 /// Declares the `Read` and `Message` enums and the `answer` function.
 ///
@@ -66,8 +50,6 @@ macro_rules! reads {
         #[expect(clippy::large_enum_variant, reason = "each call creates only one message")]
         pub enum Message {
             $($(#[$doc])* $name($($of_type,)? Result<$answer, Failure>),)*
-            /// A submitted file's id and content.
-            FileText(String, FileText),
             /// A change of rules is waiting for the user's answer.
             Prompt(Box<Prompt>),
             /// The delay of an `Effect::Pause` or `Effect::Cooldown` has elapsed.
@@ -78,46 +60,8 @@ macro_rules! reads {
             Progress(Progress),
             /// The cluster accepted or refused a change.
             Changed(Result<Box<Made>, Failure>),
-            /// Saving a grade failed with a transient error, and will be retried.
-            GradeWaits {
-                /// The student and assignment being graded.
-                place: WorkRef,
-                /// The save's idempotency key.
-                key: String,
-                /// The transient error.
-                failure: Failure,
-            },
-            /// The cluster saved or refused a grade.
-            Graded {
-                /// The student and assignment being graded.
-                place: WorkRef,
-                /// The save's idempotency key.
-                key: String,
-                /// The updated grade, or the refusal.
-                result: Result<v1::Grade, Failure>,
-            },
-            /// The cluster saved or refused rubric scores.
-            Marked {
-                /// The student and assignment being graded.
-                place: WorkRef,
-                /// The save's idempotency key.
-                key: String,
-                /// The updated rubric scores, or the refusal.
-                result: Result<Box<v1::SetMarksResponse>, Failure>,
-            },
-            /// The cluster saved or refused a line comment.
-            Noted {
-                /// The line that was commented on.
-                spot: LineRef,
-                /// The save's idempotency key.
-                key: String,
-                /// All current line comments on the attempt, or the refusal.
-                result: Result<Vec<v1::LineComment>, Failure>,
-            },
-            /// An assignment's unsaved grades, loaded from the local disk.
-            Recalled(AssignmentRef, Drafts),
-            /// Whether an assignment's unsaved grades were successfully written to the local disk.
-            Kept(AssignmentRef, bool),
+            /// The outcome of an effect that guards typed grades.
+            Marking(marking::effects::Message),
             /// A message for the screens that are shared with the other programs.
             Shared(shared::Message),
         }
@@ -234,18 +178,6 @@ reads! {
         };
         list_all(session, request, reply).await?
     }
-    /// A student's attempt. Attempt 0 selects the one that counts. File contents arrive in separate messages.
-    Work(place: WorkRef, attempt: u32) of place: WorkRef => Work {
-        work::load_work(env, &place, attempt, reply).await?
-    }
-    /// The differences between an earlier attempt and the given attempt.
-    Diff(work_ref: WorkRef, base: Base, attempt: u32) => Diff {
-        check_auth(diff::load(&work_ref.hw, &work_ref.user, base, attempt, session).await, reply).await?
-    }
-    /// A student's rubric scores, without the submission.
-    Marks(place: WorkRef) of place: WorkRef => Box<v1::GetMarkingResponse> {
-        Box::new(work::fetch_marks(session, &place, reply).await?)
-    }
     /// The rubric of an assignment.
     Rubric(hw: AssignmentRef) of hw: AssignmentRef => v1::Rubric {
         let AssignmentRef { course, assignment } = hw.clone();
@@ -271,19 +203,6 @@ reads! {
             tokio::time::sleep(autograding::command::POLL_INTERVAL).await;
         }
         Box::new(check_auth(Box::pin(autograding::command::rerun_status(&hw, session)).await, reply).await?)
-    }
-    /// The pairs of similar submissions. This may export the work and run JPlag first.
-    Comparison(options: CompareOptions) => Comparison {
-        check_auth(Box::pin(similar::compare(&options, session)).await, reply).await?
-    }
-    /// The passages of a pair in a JPlag result.
-    Passages(result: PathBuf, hw: AssignmentRef, number: u32) => PairDetails {
-        check_auth(Box::pin(similar::read_pair(&result, &hw, number, session)).await, reply).await?
-    }
-    /// An assignment's grading holds, which show who is grading which student.
-    Holds(hw: AssignmentRef) of hw: AssignmentRef => Vec<v1::GradingHold> {
-        let AssignmentRef { course, assignment } = hw.clone();
-        call(session, v1::ListGradingHoldsRequest { course, assignment }, reply).await?.holds
     }
     /// A course's saved grading comments.
     Comments(course: String) => Vec<v1::SavedComment> {
@@ -514,21 +433,6 @@ reads! {
         };
         list_all(session, request, reply).await?
     }
-    /// Final grades of a course for the registrar, and a warning of unfinished work.
-    FinalGrades(course: String) => (v1::GetFinalGradesResponse, Option<String>) {
-        check_auth(final_grades::wait_for_recalculation(&course, session, || {}).await, reply).await?;
-        let request = v1::GetFinalGradesRequest { course: course.clone(), without_others: true };
-        let exported = call(session, request, reply).await?;
-        (exported, check_auth(final_grades::fetch(&course, session).await, reply).await?.summary(" "))
-    }
-    /// The explanations of a student's scores in a course.
-    Scores(course: String, user: String) of user: String => Vec<v1::ScoreExplanation> {
-        check_auth(lectern_cli::grading::explanation::fetch(&course, "", &user, session).await, reply).await?
-    }
-    /// Each student's final grade in a course, and the unfinished work.
-    EndOfTerm(course: String) => Report {
-        check_auth(final_grades::fetch(&course, session).await, reply).await?
-    }
 }
 
 /// The page size for list requests. This is the largest size that the server allows.
@@ -636,16 +540,6 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
                 change: Change::CreateItems(v1::CreateItemsRequest { course, items, drafted: false }),
             })
         }
-        ImportFiles::Like { course, assignment, like, path } => {
-            let filled = fill::fill((&course, &assignment), &like, &path, session).await;
-            Ok(filled_preview(check_auth(filled, reply).await?, path))
-        }
-        ImportFiles::Registrar { course, list, without_others, path } => {
-            let file = registrar_file::build(&course, list.as_deref(), without_others, session).await;
-            let file = check_auth(file, reply).await?;
-            let bytes = check_auth(Export::FinalGrades.encode(&file.csv, &path), reply).await?;
-            Ok(registrar_preview(file, path, bytes))
-        }
         ImportFiles::Copy(wanted) => {
             let (assignments, rows) = check_auth(folder::preview_copy(&wanted, session).await, reply).await?;
             let counts = vec![(u32::try_from(assignments).unwrap_or(u32::MAX), "assignments")];
@@ -653,60 +547,7 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
             let row = |(subject, message)| v1::ImportRow { action, subject, message, ..Default::default() };
             Ok(Preview { change: Change::CopyCourse(wanted), rows: rows.into_iter().map(row).collect(), counts })
         }
-        ImportFiles::Grades { request, file, excuses } => preview_grades(session, *request, file, excuses, reply).await,
     }
-}
-
-async fn preview_grades(
-    session: &Session,
-    request: v1::ChangeGradesRequest,
-    file: Option<PathBuf>,
-    mut excuses: Vec<Excuse>,
-    reply: &Reply<Instructor>,
-) -> Result<Preview, Failure> {
-    let mut request = v1::ChangeGradesRequest { preview: true, ..request };
-    let (mut notes, mut criteria) = (Vec::new(), CriteriaImport::default());
-    if let Some(path) = file {
-        let scope = (request.course.clone(), request.assignment.clone());
-        let file = check_auth(registrar::read_file(&path), reply).await?;
-        let read = grade_file::read(&file, (&scope.0, &scope.1), false, session).await;
-        let read = check_auth(read, reply).await?;
-        (request.what, excuses, notes, criteria) = (read.what, read.excuses, read.notes, read.criteria);
-    }
-    check_auth(grade_file::add_excuses(&mut request, &excuses, session).await, reply).await?;
-    let mut answer = match &request.what {
-        Some(_) => call(session, request.clone(), reply).await?,
-        None => v1::ChangeGradesResponse::default(),
-    };
-    criteria.add_to(&mut answer);
-    let request = v1::ChangeGradesRequest { preview: false, plan: answer.plan.clone(), ..request };
-    let rows = answer.changes.iter().map(grade_row).chain(excuses.iter().map(excuse_row)).collect();
-    let change = if excuses.is_empty() && criteria.requests.is_empty() && request.what.is_some() {
-        Change::ChangeGrades(request)
-    } else {
-        Change::ImportGrades { request, excuses, criteria }
-    };
-    Ok(Preview { counts: grade_counts(&answer), rows: with_notes(rows, &notes), change })
-}
-
-/// Builds the preview of a filled-in export, which lists the file and its notes.
-fn filled_preview(FilledExport { bytes, scores, notes }: FilledExport, path: PathBuf) -> Preview {
-    let (subject, message) = (path.display().to_string(), "is the file to import there".into());
-    let row = v1::ImportRow { action: v1::ImportAction::Create.into(), subject, message, line: 0 };
-    let counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
-    Preview { change: Change::SaveFile { path, bytes }, rows: with_notes(vec![row], &notes), counts }
-}
-
-fn registrar_preview(file: RegistrarFile, path: PathBuf, bytes: Vec<u8>) -> Preview {
-    let row = |(subject, id): (String, Option<String>)| {
-        let (action, message) = match id {
-            Some(id) => (v1::ImportAction::Create, format!("is in the file as {id}")),
-            None => (v1::ImportAction::Unspecified, "has no id".into()),
-        };
-        v1::ImportRow { action: action.into(), subject, message, line: 0 }
-    };
-    let (rows, counts) = (file.others.into_iter().map(row).collect(), vec![(file.students, "students in the file")]);
-    Preview { change: Change::SaveFile { path, bytes }, rows, counts }
 }
 
 /// Appends the notes from parsing an import file to a preview's rows.
@@ -717,12 +558,6 @@ fn with_notes(mut rows: Vec<v1::ImportRow>, notes: &[FileNote]) -> Vec<v1::Impor
         v1::ImportRow { line: note.line, action: action.into(), subject, message: note.message.clone() }
     }));
     rows
-}
-
-/// Builds the preview row for an excused student.
-fn excuse_row(excuse: &Excuse) -> v1::ImportRow {
-    let subject = format!("{} {}", excuse.username, excuse.slug);
-    v1::ImportRow { line: excuse.line, action: v1::ImportAction::Update.into(), subject, message: "is excused".into() }
 }
 
 /// Builds the preview row for a question that would be added.
@@ -747,22 +582,6 @@ fn note_row(note: &Note) -> v1::ImportRow {
 /// files aren't comparable.
 fn line_of(location: &lectern_items::Location) -> u64 {
     if location.file.is_empty() { location.line as u64 } else { 0 }
-}
-
-/// Builds the preview row for a change to one grade.
-fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
-    let student = change.student.clone().unwrap_or_default();
-    let points = |score: Option<i64>| score.map_or_else(|| "no grade".into(), points);
-    let (before, after) = (points(change.before), points(change.after));
-    let (action, message) = match (change.before, change.after) {
-        _ if !change.kept.is_empty() => (v1::ImportAction::Unchanged, format!("stays {before}: {}", change.kept)),
-        (None, _) => (v1::ImportAction::Create, after),
-        (_, None) => (v1::ImportAction::Delete, format!("{before} is removed")),
-        _ => (v1::ImportAction::Update, format!("{before} becomes {after}")),
-    };
-    let message = if change.excused && change.after.is_some() { format!("{message}; {EXCUSED_NOTE}") } else { message };
-    let subject = format!("{} {}", student.name, change.assignment_slug);
-    v1::ImportRow { line: change.line, action: action.into(), subject, message }
 }
 
 /// Returns the summary counts of a bulk grade change.

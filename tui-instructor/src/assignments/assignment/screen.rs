@@ -3,6 +3,7 @@
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::Listing;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::RenderContext;
@@ -222,7 +223,7 @@ impl Listing<Instructor> for Assignments {
                 cx.run(Effect::Read(Read::Directory(self.course.clone())));
                 cx.push(screen_of(Overrides { hw: hw(assignment) }));
             }
-            (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
+            (ADMISSIONS, Some(assignment)) => cx.push(ListScreen::new(Admissions::new(hw(assignment)))),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             (LIVE_QUIZ, Some(assignment)) => {
                 cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)))

@@ -2,6 +2,7 @@
 
 pub mod args;
 pub mod command;
+pub mod form;
 pub mod keys;
 pub mod requests;
 pub mod screen;

@@ -3,6 +3,7 @@
 use lectern_cli::courses::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
@@ -97,7 +98,7 @@ impl Listing for Requests {
                 rows.keep_only(move |request| !only || is_pending(request), empty);
             }
             TIME_REQUESTS => cx.push(screen_of(TimeRequests::new(&self.course))),
-            REGRADES => cx.push(screen_of(Regrades::new(&self.course))),
+            REGRADES => cx.push(ListScreen::new(Regrades::new(&self.course))),
             _ => return false,
         }
         true

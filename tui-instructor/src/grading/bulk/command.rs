@@ -5,18 +5,18 @@ use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text as text;
 use lectern_text::format::rfc3339;
 use serde_json::json;
 
 use super::grade_file::{self, GradeImport};
+use super::{BulkChange, PastChanges};
 use crate::grading::bulk::args::{BulkChangeArgs, BulkCommand, RuleArgs};
-use crate::grading::grades::command::EXCUSED_NOTE;
+use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::rubrics::criteria;
 use crate::people::roster::command::{format_notes, notes_to_json};
 use crate::people::roster::registrar;
-use crate::results::gradebook;
 use crate::ui::table_file;
 use crate::ui::table_file::Export;
 
@@ -30,20 +30,20 @@ pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
         BulkCommand::Export { assignment, output, force } => {
             let destination = table_file::destination(output.as_deref(), force)?;
             let csv = criteria::export(&assignment, session).await?;
-            gradebook::command::write(Export::Scores, &csv, destination, output.as_deref(), force, session)
+            table_file::write(Export::Scores, &csv, destination, output.as_deref(), force, session)
         }
         BulkCommand::Curve { assignment, rule, how } => {
             if rule.kind.scale_from.is_some() {
                 crate::rule_change::require_new_server("--scale-from", session).await?;
             }
             let rule = What::Rule(grade_rule(&rule));
-            change_grades(assignment.course, assignment.assignment, without_file(rule), how, session).await
+            change_grades(assignment.course, assignment.assignment, GradeImport::from(rule), how, session).await
         }
         BulkCommand::Undo { course, change: id, how } => {
             change_grades(
                 course.to_string(),
                 String::new(),
-                without_file(What::Undo(id.unwrap_or_default())),
+                GradeImport::from(What::Undo(id.unwrap_or_default())),
                 how,
                 session,
             )
@@ -71,11 +71,6 @@ fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
     }
 }
 
-/// Wraps a curve or an undo in a `GradeImport`. The result has no excused students and no notes.
-fn without_file(what: What) -> GradeImport {
-    GradeImport { what: Some(what), ..GradeImport::default() }
-}
-
 /// Previews a bulk grade change, then applies exactly the previewed plan unless `--preview` was given. If the request
 /// is an undo with an empty change id, the latest change is undone.
 async fn change_grades(
@@ -86,50 +81,10 @@ async fn change_grades(
     session: &Session,
 ) -> Result<()> {
     let BulkChangeArgs { preview, reason } = options;
-    let GradeImport { what, criteria, excuses, already_excused, notes } = import;
-    let mut base_request = v1::ChangeGradesRequest {
-        course: course.clone(),
-        assignment,
-        what,
-        preview,
-        reason: reason.reason,
-        ..Default::default()
-    };
-    grade_file::add_excuses(&mut base_request, &excuses, session).await?;
-    let fetch_preview = async || {
-        let mut request = v1::ChangeGradesRequest { preview: true, ..base_request.clone() };
-        if request.what == Some(What::Undo(String::new())) {
-            request.what = Some(What::Undo(latest_undoable_change(&CourseArg::new(&request.course), session).await?));
-        }
-        let response = session.call(request.clone()).await?;
-        Ok::<_, Error>((request, response))
-    };
-    let (mut response, change_id) = if base_request.what.is_none() {
-        // The file has no scores.
-        (v1::ChangeGradesResponse::default(), String::new())
-    } else if preview {
-        (fetch_preview().await?.1, String::new())
-    } else {
-        let mut previewed = None;
-        let prepare = async || {
-            let (request, preview) = fetch_preview().await?;
-            let plan = preview.plan.clone();
-            previewed = Some(preview);
-            Ok(v1::ChangeGradesRequest { preview: false, plan, ..request })
-        };
-        let done = session.call_once(&base_request, prepare).await?;
-        let change_id = done.change_id.clone();
-        // If an earlier try already made the change, no preview was fetched, so use the final response.
-        (previewed.unwrap_or(done), change_id)
-    };
-    response.unchanged += already_excused;
-    criteria.add_to(&mut response);
-    if !preview {
-        if base_request.excuses.is_empty() {
-            grade_file::excuse(&course, &excuses, session).await?;
-        }
-        criteria::apply(&criteria, &base_request.reason, session).await?;
-    }
+    let change = BulkChange { course, assignment, reason: reason.reason, import, planned: None };
+    let response = if preview { change.plan(session).await?.1 } else { change.clone().apply(session).await? };
+    let change_id = if preview { "" } else { &response.change_id };
+    let GradeImport { excuses, notes, .. } = &change.import;
     let value = json!({
         "preview": preview, "changed": response.changed, "unchanged": response.unchanged, "change_id": change_id,
         "changes": response.changes.iter().map(|row| json!({
@@ -139,7 +94,7 @@ async fn change_grades(
         "excused": excuses.iter().map(|it| json!({
             "line": it.line, "student": it.username, "assignment": it.slug,
         })).collect::<Vec<_>>(),
-        "notes": notes_to_json(&notes),
+        "notes": notes_to_json(notes),
     });
     session.show(value, || {
         let rows = response.changes.iter().map(|row| {
@@ -155,7 +110,7 @@ async fn change_grades(
         });
         let columns = ["line", "student", "assignment", "before", "after", ""];
         let table = text::table(&columns, rows.chain(already_excused), "No scores change.");
-        let table = format!("{table}\n\n{}", format_notes(&notes)).trim_end().to_owned();
+        let table = format!("{table}\n\n{}", format_notes(notes)).trim_end().to_owned();
         let already_excused = if excuses.is_empty() { String::new() } else { format!(", {} excused", excuses.len()) };
         let totals = format!("{} changed, {} unchanged{already_excused}", response.changed, response.unchanged);
         match (preview, change_id.is_empty()) {
@@ -170,23 +125,8 @@ fn points(score: Option<i64>) -> String {
     score.map_or_else(|| "–".into(), text::points)
 }
 
-/// Returns the id of the latest change that hasn't been undone and isn't itself an undo.
-async fn latest_undoable_change(course: &CourseArg, session: &Session) -> Result<String> {
-    let changes = fetch_changes(course, session).await?;
-    let undoable =
-        changes.into_iter().find(|change| change.undone_at_ms.is_none() && !change.what.starts_with("undone"));
-    undoable
-        .map(|change| change.change_id)
-        .ok_or_else(|| Error::usage(format!("{course} has no import or curve to undo")))
-}
-
-async fn fetch_changes(course: &CourseArg, session: &Session) -> Result<Vec<v1::PastGradeChange>> {
-    let request = |page_token| v1::ListGradeChangesRequest { course: course.to_string(), page_token, page_size: 0 };
-    pages::all(session, request).await
-}
-
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
-    let changes = fetch_changes(course, session).await?;
+    let changes = PastChanges { course: course.to_string() }.run(session).await?;
     let value = changes.iter().map(|change| {
         json!({
             "id": change.change_id, "at": rfc3339(change.at_ms), "actor": json::person(change.actor.as_ref()),

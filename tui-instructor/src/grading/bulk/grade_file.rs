@@ -9,7 +9,7 @@ use lectern_client::BadRow;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Error, Query as _, Result, Session};
 use lectern_sis::{
     Assignment, Course, DEDUCTION_COLUMN, Eligibility, Excuse, File, Grades, Note, Student, read_grades,
 };
@@ -17,8 +17,8 @@ use lectern_sis::{
 use crate::deadlines::extensions;
 use crate::grading::rubrics::criteria;
 use crate::grading::rubrics::criteria::CriteriaImport;
-use crate::people::roster::registrar;
-use crate::results::gradebook;
+use crate::people::roster::{Roster, registrar};
+use crate::ui::records;
 
 /// The feature level from which the server can import scores before late deductions.
 const BEFORE_DEDUCTIONS_LEVEL: u32 = 11;
@@ -39,6 +39,13 @@ pub struct GradeImport {
     pub already_excused: u32,
     /// Warnings about the file, including skipped cells.
     pub notes: Vec<Note>,
+}
+
+impl From<What> for GradeImport {
+    /// Wraps a curve or an undo, which excuses nobody and has no notes.
+    fn from(what: What) -> Self {
+        Self { what: Some(what), ..Self::default() }
+    }
 }
 
 /// Reads a grade file. `scope` holds the short names of the course and the assignment; an empty assignment means the
@@ -167,13 +174,8 @@ impl CourseInfo {
             let named = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
             Some(assignment::get(&named, session).await?)
         };
-        let book = gradebook::command::fetch_all(&course, session).await?;
-        let members = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
-            course: slug.to_owned(),
-            page_token,
-            ..Default::default()
-        })
-        .await?;
+        let book = records::gradebook(&course, session).await?;
+        let members = Roster::of(slug).run(session).await?;
         Ok(Self::new(&details, named, book, members))
     }
 

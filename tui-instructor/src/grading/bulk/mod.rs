@@ -4,4 +4,144 @@ pub mod args;
 pub mod command;
 pub mod grade_file;
 pub mod keys;
+mod preview;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Change, Error, Query, Result, Session};
+
+use crate::grading::rubrics::criteria;
+use grade_file::GradeImport;
+pub use preview::{PreviewChange, with_notes};
+
+/// A course's latest imports and curves, newest first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PastChanges {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for PastChanges {
+    type Output = Vec<v1::PastGradeChange>;
+    const EVENTS: &[EventKind] = &[EventKind::Grade];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListGradeChangesRequest { course: self.course.clone(), ..Default::default() }).await
+    }
+}
+
+/// An import, a curve or an undo. An undo without an id undoes the latest change.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct BulkChange {
+    /// The course's slug.
+    pub course: String,
+    /// The assignment's slug, or empty for the whole course.
+    pub assignment: String,
+    /// The reason, for the audit trail.
+    pub reason: String,
+    /// What changes.
+    pub import: GradeImport,
+    /// The request that makes exactly the previewed changes. The server refuses it if the grades have changed since.
+    pub planned: Option<v1::ChangeGradesRequest>,
+}
+
+impl BulkChange {
+    /// Builds the request without a plan. Its `what` is `None` if there is nothing for it to change.
+    async fn request(&self, session: &Session) -> Result<v1::ChangeGradesRequest> {
+        let mut request = v1::ChangeGradesRequest {
+            course: self.course.clone(),
+            assignment: self.assignment.clone(),
+            what: self.import.what.clone(),
+            reason: self.reason.clone(),
+            ..Default::default()
+        };
+        grade_file::add_excuses(&mut request, &self.import.excuses, session).await?;
+        Ok(request)
+    }
+
+    /// Returns the request for [`BulkChange::planned`], and what would change.
+    async fn plan(&self, session: &Session) -> Result<(v1::ChangeGradesRequest, v1::ChangeGradesResponse)> {
+        let (request, response) = plan_request(self.request(session).await?, session).await?;
+        Ok((request, self.with_other_changes(response)))
+    }
+
+    /// Makes the change without a preview for the user. The response lists each changed grade.
+    async fn plan_and_apply(&self, session: &Session) -> Result<v1::ChangeGradesResponse> {
+        let request = self.request(session).await?;
+        let mut response = v1::ChangeGradesResponse::default();
+        if request.what.is_some() {
+            let mut previewed = None;
+            let prepare = async || {
+                let (planned, preview) = plan_request(request.clone(), session).await?;
+                previewed = Some(preview);
+                Ok(planned)
+            };
+            let done = session.call_once(&request, prepare).await?;
+            let change_id = done.change_id.clone();
+            // If an earlier try already made the change, no preview was fetched, so use the final response.
+            response = v1::ChangeGradesResponse { change_id, ..previewed.unwrap_or(done) };
+        }
+        self.apply_other_changes(&request, session).await?;
+        Ok(self.with_other_changes(response))
+    }
+
+    /// Saves the excuses and scores by criterion that aren't part of `request`.
+    async fn apply_other_changes(&self, request: &v1::ChangeGradesRequest, session: &Session) -> Result<()> {
+        if request.excuses.is_empty() {
+            grade_file::excuse(&self.course, &self.import.excuses, session).await?;
+        }
+        criteria::apply(&self.import.criteria, &self.reason, session).await
+    }
+
+    fn with_other_changes(&self, mut response: v1::ChangeGradesResponse) -> v1::ChangeGradesResponse {
+        response.unchanged += self.import.already_excused;
+        self.import.criteria.add_to(&mut response);
+        response
+    }
+}
+
+impl Change for BulkChange {
+    type Output = v1::ChangeGradesResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let Some(request) = &self.planned else { return self.plan_and_apply(session).await };
+        let response = match request.what {
+            Some(_) => session.call(request.clone()).await?,
+            None => v1::ChangeGradesResponse::default(),
+        };
+        self.apply_other_changes(request, session).await?;
+        Ok(self.with_other_changes(response))
+    }
+}
+
+/// Previews a request, and returns it with the preview's plan.
+async fn plan_request(
+    mut request: v1::ChangeGradesRequest,
+    session: &Session,
+) -> Result<(v1::ChangeGradesRequest, v1::ChangeGradesResponse)> {
+    match &mut request.what {
+        None => return Ok((request, v1::ChangeGradesResponse::default())),
+        Some(What::Undo(id)) if id.is_empty() => *id = latest_undoable_change(&request.course, session).await?,
+        Some(_) => {}
+    }
+    let response = session.call(v1::ChangeGradesRequest { preview: true, ..request.clone() }).await?;
+    request.plan.clone_from(&response.plan);
+    Ok((request, response))
+}
+
+/// Returns the id of the latest change that hasn't been undone and isn't itself an undo.
+async fn latest_undoable_change(course: &str, session: &Session) -> Result<String> {
+    let changes = PastChanges { course: course.into() }.run(session).await?;
+    let undoable =
+        changes.into_iter().find(|change| change.undone_at_ms.is_none() && !change.what.starts_with("undone"));
+    undoable
+        .map(|change| change.change_id)
+        .ok_or_else(|| Error::usage(format!("{course} has no import or curve to undo")))
+}

@@ -1,29 +1,25 @@
 //! Bulk grade changes, opened from the gradebook: importing grades, curving scores, and undoing either.
 
-use lectern_client::WatchItem;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, PastGradeChange};
 use lectern_text::format::{parse_points, parse_signed_points, points};
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
-use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Tone};
-use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::CHANGES_SCOPE;
-use crate::app::effects::{Effect, ImportFiles, Message, Read};
-use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
-use crate::legacy::form::{FieldError, FormAction, FormScreen};
-use crate::legacy::import::{PreviewScreen, one_path};
+use super::{BulkChange, PastChanges, PreviewChange};
+use crate::app::model::AssignmentRef;
+use crate::app::{Cx, Instructor, Rows};
 use crate::ui::fields::reason;
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::import::{one_path, preview};
 use crate::ui::labels;
 
 /// Builds the form for importing grades from a file.
@@ -37,34 +33,16 @@ pub fn import(course: &str) -> FormScreen {
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Import grades of {course}"), "this", form, move |form| {
-        let request = v1::ChangeGradesRequest {
+        let change = BulkChange {
             course: course.clone(),
             assignment: form.text("assignment"),
             reason: form.text("reason"),
-            ..Default::default()
+            ..BulkChange::default()
         };
-        let (request, file) = (Box::new(request), Some(one_path(form, "file")?));
-        Ok(FormAction::Preview(ImportFiles::Grades { request, file, excuses: Vec::new() }))
+        Ok(preview(PreviewChange { change, file: Some(one_path(form, "file")?) }))
     })
     .file_fields(&["file"])
     .note("You see the changes before they are saved. Empty cells change nothing.")
-}
-
-/// Builds the form for filling the scores into an export of Canvas or Moodle.
-pub fn export_like(course: &str) -> FormScreen {
-    let form = Form::new([
-        Field::paths("like", "Their gradebook").required().hint("the gradebook as Canvas or Moodle exported it"),
-        Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
-        Field::text("assignment", "Assignment").hint("only if the file has one column of scores"),
-    ]);
-    let course = course.to_owned();
-    FormScreen::new(format!("Export the grades of {course} to Canvas or Moodle"), "this", form, move |form| {
-        let (like, path) = (one_path(form, "like")?, one_path(form, "path")?);
-        let (course, assignment) = (course.clone(), form.text("assignment"));
-        Ok(FormAction::Preview(ImportFiles::Like { course, assignment, like, path }))
-    })
-    .file_fields(&["like"])
-    .note("Columns are matched by title. Cells without a score here stay as they are.")
 }
 
 /// Describes a field in the curve form. The tuple holds the field's name, label and hint, and a function that builds
@@ -105,115 +83,65 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
             users: Vec::new(),
         };
-        let request = v1::ChangeGradesRequest {
-            course: hw.course.clone(),
-            assignment: hw.assignment.clone(),
-            what: Some(What::Rule(rule)),
+        let AssignmentRef { course, assignment } = hw.clone();
+        let change = BulkChange {
+            course,
+            assignment,
             reason: form.text("reason"),
-            ..Default::default()
+            import: What::Rule(rule).into(),
+            planned: None,
         };
-        Ok(FormAction::Preview(ImportFiles::Grades { request: Box::new(request), file: None, excuses: Vec::new() }))
+        Ok(preview(PreviewChange { change, file: None }))
     })
     .note("Fill in one of the first five. You see the changes before they are saved.")
 }
 
-/// The screen that lists a course's recent grade imports and curves, and lets the user undo them.
-pub struct ChangesScreen {
+/// Returns the screen that lists a course's latest imports and curves, and undoes them.
+pub fn changes(course: &str) -> impl Screen<Instructor> + use<> {
+    ListScreen::new(List { course: course.to_owned(), previewing: Ticket::default() })
+}
+
+struct List {
     course: String,
-    list: List<PastGradeChange>,
-    undo_request: Option<RequestId>,
+    previewing: Ticket<()>,
 }
 
-impl ChangesScreen {
-    /// Creates the screen for the course with the given slug.
-    pub fn new(course: &str) -> Self {
-        let table = Table::new(columns(), |it: &PastGradeChange| it.change_id.clone(), "No imports or curves yet.");
-        Self { course: course.to_owned(), list: List::new(table, "the changes"), undo_request: None }
-    }
+impl Listing<Instructor> for List {
+    type Row = PastGradeChange;
+    type Query = PastChanges;
 
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::GradeChanges(self.course.clone())));
-    }
-}
+    const NO_SELECTION_MESSAGE: &str = "There is nothing to undo.";
 
-impl Screen<Instructor> for ChangesScreen {
     fn scope(&self) -> &'static Scope {
         &CHANGES_SCOPE
     }
 
-    fn title(&self, _model: &Model) -> String {
+    fn list(&self) -> Rows<Self> {
+        let table = Table::new(columns(), |it: &PastGradeChange| it.change_id.clone(), "No imports or curves yet.");
+        LiveTable::new(PastChanges { course: self.course.clone() }, table, "the changes")
+    }
+
+    fn title(&self) -> String {
         "changes".into()
     }
 
-    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        match (*action, self.list.selected()) {
-            (OPEN, None) => Some("There is nothing to undo.".into()),
-            (OPEN, Some(change)) if change.undone_at_ms.is_some() => Some("This is already undone.".into()),
-            _ => None,
-        }
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        "Undo an import or a curve".into()
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
+        let is_undone = rows.selected().is_some_and(|change| change.undone_at_ms.is_some());
+        (*action == OPEN && is_undone).then(|| "This is already undone.".into())
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        match *action {
-            OPEN => {
-                let Some(change) = self.list.selected() else { return true };
-                let request = v1::ChangeGradesRequest {
-                    course: self.course.clone(),
-                    what: Some(What::Undo(change.change_id.clone())),
-                    ..Default::default()
-                };
-                let undo = ImportFiles::Grades { request: Box::new(request), file: None, excuses: Vec::new() };
-                self.undo_request = Some(cx.request(Effect::Read(Read::Preview(undo))));
-            }
-            REFRESH => self.load(cx),
-            _ => return self.list.act(action),
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        let (OPEN, Some(past)) = (*action, rows.selected()) else { return false };
+        if !self.previewing.is_running() {
+            let import = What::Undo(past.change_id.clone()).into();
+            let change = BulkChange { course: self.course.clone(), import, ..BulkChange::default() };
+            self.previewing = cx.start(preview(PreviewChange { change, file: None }));
         }
         true
-    }
-
-    fn part(&self) -> Option<&dyn Part> {
-        Some(&self.list)
-    }
-
-    fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        Some(&mut self.list)
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::GradeChanges(result) => {
-                self.list.finish(request, result);
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Preview(result) if self.undo_request.take_if(|asked| *asked == request).is_some() => {
-                match result {
-                    Ok(preview) => cx.push(PreviewScreen::new(preview)),
-                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        if concerns(change, cx.model.course_id(&self.course), &[v1::EventKind::Grade]) {
-            self.load(cx);
-        }
-    }
-
-    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let inner = canvas.pane(area, "Undo an import or a curve", true);
-        self.list.view(inner, canvas);
     }
 }
 

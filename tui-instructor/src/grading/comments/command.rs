@@ -5,33 +5,33 @@ use lectern_cli::grading::rubric;
 use lectern_cli::json;
 use lectern_extract::{Notebook, is_notebook};
 use lectern_proto::v1;
-use lectern_session::{Error, Result, Session, input};
+use lectern_session::{Change as _, Error, Query as _, Result, Session, input};
 use lectern_text as text;
 use serde_json::json;
 
-use crate::grading::comments::args::CommentCommand;
+use super::args::CommentCommand;
+use super::{SavedComments, delete, first_line, save};
 
 pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
     match command {
         CommentCommand::List { course } => {
-            let comments = session.call(v1::ListCommentsRequest { course: course.to_string() }).await?.comments;
+            let comments = SavedComments { course: course.to_string() }.run(session).await?;
             let value = json::list("comments", comments.iter().map(to_json).collect());
             session.show(value, || {
                 let rows = comments.iter().map(|it| {
                     let whose = if it.shared { "shared" } else { "yours" };
-                    vec![it.comment_id.clone(), whose.into(), it.text.lines().next().unwrap_or_default().into()]
+                    vec![it.comment_id.clone(), whose.into(), first_line(it)]
                 });
                 text::table(&["id", "whose", "comment"], rows, "No saved comments yet.")
             })
         }
         CommentCommand::Keep { course, text, shared, id } => {
             let text = input::text_or_stdin(&text)?;
-            let request = v1::SaveCommentRequest { course: course.to_string(), comment_id: id, text, shared };
-            let saved = session.call(request).await?.comment.unwrap_or_default();
+            let saved = save(&course, &id, &text, shared).apply(session).await?.comment.unwrap_or_default();
             session.show(json!({ "comment": to_json(&saved) }), || format!("Saved as {}.", saved.comment_id))
         }
         CommentCommand::Delete { course, id } => {
-            session.call(v1::DeleteCommentRequest { course: course.to_string(), comment_id: id }).await?;
+            delete(&course, &id).apply(session).await?;
             session.show(json!({}), || "Deleted.".into())
         }
         CommentCommand::Line { assignment, user, line, text, file, cell, attempt, id } => {

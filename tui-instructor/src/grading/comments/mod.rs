@@ -4,3 +4,37 @@ pub mod args;
 pub mod command;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Query, Result, Session};
+
+/// The user's saved comments in a course, and those that other graders share.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SavedComments {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for SavedComments {
+    type Output = Vec<v1::SavedComment>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok(session.call(v1::ListCommentsRequest { course: self.course.clone() }).await?.comments)
+    }
+}
+
+/// Changes the comment with this id, or adds a comment if the id is empty.
+fn save(course: &str, id: &str, text: &str, shared: bool) -> v1::SaveCommentRequest {
+    v1::SaveCommentRequest { course: course.into(), comment_id: id.into(), text: text.into(), shared }
+}
+
+fn delete(course: &str, id: &str) -> v1::DeleteCommentRequest {
+    v1::DeleteCommentRequest { course: course.into(), comment_id: id.into() }
+}
+
+fn first_line(comment: &v1::SavedComment) -> String {
+    lectern_text::clean(comment.text.lines().next().unwrap_or_default())
+}

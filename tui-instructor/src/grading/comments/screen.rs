@@ -5,19 +5,17 @@ use std::rc::Rc;
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::listing::Listing;
-use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::{COMMENTS_SCOPE, SHARE};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
-use crate::app::program::{Cx, Instructor};
-use crate::quizzes::bank::command::first_line;
+use super::{SavedComments, delete, first_line, save};
+use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE};
 
 /// Passes the selected comment back to the screen that opened the library.
@@ -29,37 +27,34 @@ pub struct Comments {
     /// The feedback being written on the grading screen. The user can save it as a new comment.
     draft: String,
     chosen: ChosenComment,
-    change: ConfirmedChange<Change>,
+    saving: Ticket<()>,
 }
 
 impl Comments {
     /// Creates the list for a course. When the user picks a comment, its text is stored in `chosen`.
     pub fn new(course: &str, draft: String, chosen: ChosenComment) -> Self {
-        Self { course: course.into(), draft, chosen, change: ConfirmedChange::default() }
+        Self { course: course.into(), draft, chosen, saving: Ticket::default() }
     }
 
-    fn save(&mut self, comment: v1::SavedComment, cx: &mut Cx<'_>) {
-        let v1::SavedComment { comment_id, text, shared, .. } = comment;
-        let request = v1::SaveCommentRequest { course: self.course.clone(), comment_id, text, shared };
-        self.change.send(Change::SaveComment(request), cx);
+    fn save(&mut self, id: &str, text: &str, shared: bool, cx: &mut Cx<'_>) {
+        self.saving = cx.start(Job::save(save(&self.course, id, text, shared)).saying("Comment saved."));
     }
 
     fn ask_delete(&mut self, comment: &v1::SavedComment, cx: &mut Cx<'_>) {
         let confirm = Confirm {
-            question: format!("Delete the comment “{}”?", first_line(&comment.text)),
+            question: format!("Delete the comment “{}”?", first_line(comment)),
             consequence: "Feedback that contains it is kept.".into(),
             yes: "delete".into(),
         };
-        let request = v1::DeleteCommentRequest { course: self.course.clone(), comment_id: comment.comment_id.clone() };
-        self.change.ask(confirm, Change::DeleteComment(request), cx);
+        self.saving =
+            cx.start(Job::save(delete(&self.course, &comment.comment_id)).confirm(confirm).saying("Deleted."));
     }
 }
 
 impl Listing<Instructor> for Comments {
     type Row = v1::SavedComment;
-    type Value = Vec<v1::SavedComment>;
+    type Query = SavedComments;
 
-    const EVENTS: &'static [v1::EventKind] = &[];
     const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE, SHARE];
     const NO_SELECTION_MESSAGE: &'static str = "No comment is selected.";
 
@@ -67,10 +62,9 @@ impl Listing<Instructor> for Comments {
         &COMMENTS_SCOPE
     }
 
-    fn list(&self) -> List<v1::SavedComment> {
+    fn list(&self) -> Rows<Self> {
         let columns = vec![
-            Column::new("comment", Width::Fill(3), |it: &v1::SavedComment, _| Line::raw(first_line(&it.text)))
-                .min_width(24),
+            Column::new("comment", Width::Fill(3), |it: &v1::SavedComment, _| Line::raw(first_line(it))).min_width(24),
             Column::new("whose", Width::Fixed(18), |it: &v1::SavedComment, ctx| match (it.shared, &it.author) {
                 (true, Some(author)) => Line::raw(format!("shared, {}", text::clean(&author.username))),
                 _ => Line::styled("yours", ctx.theme.dim),
@@ -78,65 +72,40 @@ impl Listing<Instructor> for Comments {
             .drop_order(1),
         ];
         let empty = "No saved comments yet. Write one while grading, then press a here.";
-        List::new(Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty), "the comments")
+        LiveTable::new(
+            SavedComments { course: self.course.clone() },
+            Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty),
+            "the comments",
+        )
     }
 
     fn title(&self) -> String {
         "comments".into()
     }
 
-    fn heading(&self, _rows: &List<v1::SavedComment>) -> String {
+    fn heading(&self, _rows: &Rows<Self>) -> String {
         "Saved comments".into()
     }
 
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Comments(self.course.clone()))
-    }
-
-    fn received(
-        &mut self,
-        request: RequestId,
-        message: Message,
-        rows: &mut List<v1::SavedComment>,
-        cx: &mut Cx<'_>,
-    ) -> Option<Result<Vec<v1::SavedComment>, Failure>> {
-        let result = match message {
-            Message::Comments(result) => return Some(result),
-            Message::Changed(result) => result,
-            _ => return None,
-        };
-        if let Some(made) = self.change.finish(request, result, cx) {
-            cx.toast(Tone::Good, if matches!(*made, Made::SaveComment(_)) { "Comment saved." } else { "Deleted." });
-            rows.ask(cx, self.read());
-        }
-        None
-    }
-
-    fn disabled(&self, action: &Action, _rows: &List<v1::SavedComment>) -> Option<String> {
+    fn disabled(&self, action: &Action, _rows: &Rows<Self>) -> Option<String> {
         match *action {
             ADD if self.draft.trim().is_empty() => Some("Write feedback first, then save it here.".into()),
-            ADD | DELETE | SHARE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            ADD | DELETE | SHARE if self.saving.is_running() => Some("The last change is still being saved.".into()),
             _ => None,
         }
     }
 
-    fn act(&mut self, action: &Action, rows: &mut List<v1::SavedComment>, cx: &mut Cx<'_>) -> bool {
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(comment)) => {
                 self.chosen.replace(Some(comment.text.clone()));
                 cx.pop();
             }
-            (ADD, _) => self.save(v1::SavedComment { text: self.draft.clone(), ..Default::default() }, cx),
-            (SHARE, Some(comment)) => {
-                self.save(v1::SavedComment { shared: !comment.shared, ..comment.clone() }, cx);
-            }
+            (ADD, _) => self.save("", &self.draft.clone(), false, cx),
+            (SHARE, Some(comment)) => self.save(&comment.comment_id, &comment.text, !comment.shared, cx),
             (DELETE, Some(comment)) => self.ask_delete(comment, cx),
             _ => return false,
         }
         true
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.change.confirmed(request, cx);
     }
 }

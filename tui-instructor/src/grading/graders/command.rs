@@ -3,11 +3,12 @@
 use lectern_cli::json;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session};
+use lectern_session::{Change as _, Query as _, Result, Session};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
-use crate::grading::graders::args::GraderCommand;
+use super::args::GraderCommand;
+use super::{Holds, Progress, assign, reassigned_message};
 
 pub async fn run(command: GraderCommand, session: &Session) -> Result<()> {
     match command {
@@ -15,15 +16,11 @@ pub async fn run(command: GraderCommand, session: &Session) -> Result<()> {
         GraderCommand::Assign { assignment, graders, sections, students, anew, reason } => {
             let section = |(section, grader)| v1::SectionGrader { section, grader };
             let request = v1::AssignGradersRequest {
-                course: assignment.course.clone(),
-                assignment: assignment.assignment.clone(),
-                graders,
                 sections: sections.into_iter().map(section).collect(),
                 users: students,
-                anew,
-                reason: reason.reason,
+                ..assign(&assignment, graders, anew, reason.reason)
             };
-            let done = session.call(request).await?;
+            let done = request.apply(session).await?;
             let progress = done.progress.unwrap_or_default();
             let mut value = to_json(&progress, &[]);
             value["changed"] = done.changed.into();
@@ -32,16 +29,9 @@ pub async fn run(command: GraderCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns a message such as `3 students have a new grader`.
-pub fn reassigned_message(changed: u32) -> String {
-    format!("{} a new grader", text::count(changed, "student has", "students have"))
-}
-
 async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
-    let (course, slug) = (assignment.course.clone(), assignment.assignment.clone());
-    let request = v1::GetGradingProgressRequest { course: course.clone(), assignment: slug.clone() };
-    let progress = session.call(request).await?;
-    let holds = session.call(v1::ListGradingHoldsRequest { course, assignment: slug }).await?.holds;
+    let progress = Progress { hw: assignment.clone() }.run(session).await?;
+    let holds = Holds { hw: assignment.clone() }.run(session).await?;
     session.show(to_json(&progress, &holds), || describe(&progress, &holds))
 }
 

@@ -2,24 +2,22 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::GRADERS_SCOPE;
-use crate::app::effects::{Change, Effect, Made, Message, Read};
+use super::{Progress, assign, reassigned_message};
 use crate::app::model::AssignmentRef;
-use crate::app::program::Cx;
-use crate::grading::graders::command::reassigned_message;
-use crate::legacy::form::FormScreen;
-use crate::legacy::listing::{Listing, Rows};
+use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::fields::{reason, split_names};
+use crate::ui::form::FormScreen;
 use crate::ui::keys::EDIT;
 use crate::ui::labels;
 
@@ -29,12 +27,10 @@ pub struct Graders {
     pub hw: AssignmentRef,
 }
 
-impl Listing for Graders {
+impl Listing<Instructor> for Graders {
     type Row = v1::GraderProgress;
-    type Value = v1::GetGradingProgressResponse;
+    type Query = Progress;
 
-    const EVENTS: &'static [v1::EventKind] =
-        &[v1::EventKind::Grade, v1::EventKind::GradingHold, v1::EventKind::Submission];
     const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {
@@ -44,7 +40,12 @@ impl Listing for Graders {
     fn list(&self) -> Rows<Self> {
         let empty = "No graders are assigned. Press e to assign them.";
         let table = Table::new(columns(), |it: &v1::GraderProgress| labels::username(it.grader.as_ref()), empty);
-        List::with_rows(table, "the graders", |progress: &v1::GetGradingProgressResponse| progress.graders.clone())
+        LiveTable::with_rows(
+            Progress { hw: self.hw.clone() },
+            table,
+            "the graders",
+            |progress: &v1::GetGradingProgressResponse| progress.graders.clone(),
+        )
     }
 
     fn title(&self) -> String {
@@ -53,18 +54,6 @@ impl Listing for Graders {
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
         format!("Graders of {}", self.hw.assignment)
-    }
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Graders(self.hw.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Graders(progress) = message { Some(progress) } else { None }
     }
 
     /// Opens one form for all graders, regardless of the selected row.
@@ -97,22 +86,10 @@ fn assign_form(hw: &AssignmentRef, current: &[v1::GraderProgress]) -> FormScreen
     ]);
     let hw = hw.clone();
     FormScreen::new("Assign students", "this", form, move |form| {
-        let request = v1::AssignGradersRequest {
-            course: hw.course.clone(),
-            assignment: hw.assignment.clone(),
-            graders: split_names(&form.text("graders")),
-            anew: form.toggle("anew"),
-            reason: form.text("reason"),
-            ..Default::default()
-        };
-        Ok(Change::AssignGraders(request).into())
+        let request = assign(&hw, split_names(&form.text("graders")), form.toggle("anew"), form.text("reason"));
+        Ok(Job::change(request, |done, cx| cx.toast(Tone::Good, format!("{}.", reassigned_message(done.changed)))))
     })
     .note("Each student goes to the grader with the fewest students. All staff can still grade everyone.")
-    .on_success(|made, cx| {
-        if let Made::AssignGraders(done) = made {
-            cx.toast(Tone::Good, format!("{}.", reassigned_message(done.changed)));
-        }
-    })
 }
 
 fn columns() -> Vec<Column<v1::GraderProgress>> {

@@ -6,25 +6,24 @@ use lectern_cli::courses::section::SectionArg;
 use lectern_cli::grading::{course_grade, explanation};
 use lectern_cli::json;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, CourseArg, ScopeArg};
-use lectern_session::{Error, Result, Session, input};
+use lectern_session::args::{AssignmentRef, ScopeArg};
+use lectern_session::{Change as _, Error, Query as _, Result, Session, input};
 use lectern_text as text;
 use serde_json::json;
 
+use super::{CourseGrade, Scores, current_attempt_and_grade, set_score};
 use crate::grading::grades::args::GradeCommand;
-use crate::grading::submissions::args::SubmissionCommand;
 use crate::grading::{bulk, rubrics, submissions};
 use crate::people::teams::latecomers;
-use crate::results::gradebook::args::GradebookCommand;
 use crate::results::{final_grades, gradebook};
 use crate::rule_change;
 
-/// The note beside a new score of an excused student.
-pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
+// MOVED
+pub use super::{excused_warning, graded_attempt};
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
-        GradeCommand::List { scope, section } => list(&scope, section, session).await,
+        GradeCommand::List { scope, section } => list(&scope, &section, session).await,
         GradeCommand::Bulk(command) => bulk::command::run(command, session).await,
         GradeCommand::Set {
             assignment,
@@ -38,23 +37,16 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             base,
             reason,
         } => {
-            let (latest, current) =
-                submissions::command::current_attempt_and_grade(&assignment, &user, session).await?;
-            let graded_attempt = graded_attempt(attempt, latest, &user)?;
-            let waived = current.as_ref().is_some_and(|grade| grade.late_waived && grade.attempt == graded_attempt);
+            let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
+            let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current);
             let request = v1::SetGradeRequest {
-                course: assignment.course.clone(),
-                assignment: assignment.assignment.clone(),
-                attempt: graded_attempt,
-                user,
-                score,
-                feedback: feedback_text(feedback, feedback_file, current.as_ref())?,
-                base_revision: base.unwrap_or_else(|| current.as_ref().map_or(0, |grade| grade.revision)),
+                feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
+                base_revision: base.unwrap_or(kept.base_revision),
                 reason: reason.reason,
-                waive_late: waive_late.unwrap_or(waived),
-                only_this_student: only.unwrap_or_else(|| current.as_ref().is_some_and(|grade| grade.own)),
+                waive_late: waive_late.unwrap_or(kept.waive_late),
+                only_this_student: only.unwrap_or(kept.only_this_student),
+                ..kept
             };
-            let user = request.user.clone();
             set(request, session).await?;
             latecomers::warn_after_grading(&assignment, &user, session).await;
             Ok(())
@@ -86,41 +78,18 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     }
 }
 
-async fn list(scope: &ScopeArg, section: SectionArg, session: &Session) -> Result<()> {
+async fn list(scope: &ScopeArg, section: &SectionArg, session: &Session) -> Result<()> {
     if scope.assignment.is_empty() {
-        return gradebook::command::run(
-            GradebookCommand::Show { course: CourseArg::new(&scope.course), section },
-            session,
-        )
-        .await;
+        return gradebook::command::show(&scope.course, section, session).await;
     }
-    let assignment = AssignmentRef::new(&scope.course, &scope.assignment);
-    submissions::command::run(
-        SubmissionCommand::List { assignment, user: None, needs_grading: false, section },
-        session,
-    )
-    .await
+    submissions::command::list(&AssignmentRef::new(&scope.course, &scope.assignment), false, section, session).await
 }
 
-/// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new
-/// attempt may have arrived while the grader was reading the work.
-pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32> {
-    match (named, latest) {
-        (Some(named), _) => Ok(named),
-        (None, 0 | 1) => Ok(latest),
-        (None, _) => Err(Error::usage(format!(
-            "{user} submitted {latest} attempts; name the one that you graded, such as --attempt {latest}"
-        ))),
-    }
-}
-
-/// Returns the new feedback. If none was given, returns the current feedback, so that changing a score doesn't erase
-/// the feedback.
-fn feedback_text(feedback: Option<String>, file: Option<PathBuf>, current: Option<&v1::Grade>) -> Result<String> {
-    match (feedback, file) {
-        (Some(feedback), _) => input::text_or_stdin(&feedback),
-        (None, Some(file)) => input::read_text(&file),
-        (None, None) => Ok(current.map(|grade| grade.feedback.clone()).unwrap_or_default()),
+/// Returns the new feedback, if any was given.
+fn feedback_text(feedback: Option<String>, file: Option<PathBuf>) -> Result<Option<String>> {
+    match feedback {
+        Some(feedback) => input::text_or_stdin(&feedback).map(Some),
+        None => file.map(|file| input::read_text(&file)).transpose(),
     }
 }
 
@@ -161,16 +130,17 @@ async fn explain(scope: &ScopeArg, user: &str, posted_only: bool, session: &Sess
     if posted_only && !scope.assignment.is_empty() {
         return Err(Error::usage("--posted explains the course grade; name a course, not an assignment"));
     }
-    crate::rule_change::require_new_server("explaining a grade", session).await?;
     let (mut value, mut parts) = (json!({}), Vec::new());
     if scope.assignment.is_empty() {
-        let request = v1::ExplainCourseGradeRequest { course: scope.course.clone(), user: user.into(), posted_only };
-        let course_grade = session.call(request).await?;
+        let course_grade =
+            CourseGrade { course: scope.course.clone(), user: user.into(), posted_only }.run(session).await?;
         value = course_grade::explanation_json(&course_grade);
         parts.push(course_grade::explain_as_text(&course_grade));
     }
     if !posted_only {
-        let scores = explanation::fetch(&scope.course, &scope.assignment, user, session).await?;
+        let scores = Scores { course: scope.course.clone(), assignment: scope.assignment.clone(), user: user.into() }
+            .run(session)
+            .await?;
         value["scores"] = serde_json::Value::Array(scores.iter().map(explanation::to_json).collect());
         let described =
             if scores.is_empty() { format!("{user} has no score yet.") } else { explanation::describe_all(&scores) };
@@ -200,23 +170,8 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
 }
 
-/// Returns the sentences to add if a new score doesn't count.
-pub fn excused_warning(grade: &v1::Grade) -> &'static str {
-    if grade.excused {
-        " The student is excused, so it doesn't count. To count it, use `extend set --excused false`."
-    } else {
-        ""
-    }
-}
-
 async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
-    let request = v1::PostGradesRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        users,
-        hide,
-    };
-    let changed = session.call(request).await?.changed;
+    let changed = super::post(assignment, users, hide).apply(session).await?.changed;
     session.show(json!({ "changed": changed }), || {
         format!("Grades of {assignment} {}: {changed}.", if hide { "hidden" } else { "posted" })
     })

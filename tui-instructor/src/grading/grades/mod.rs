@@ -2,3 +2,157 @@
 
 pub mod args;
 pub mod command;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::coursework::submission;
+use lectern_cli::grading::explanation;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Error, Query, Result, Session};
+
+use crate::app::model::WorkRef;
+use crate::rule_change::require_new_server;
+
+/// The note beside a new score of an excused student.
+pub const EXCUSED_NOTE: &str = "excused, so it doesn't count";
+
+/// How a student's course grade came about.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CourseGrade {
+    /// The course's slug.
+    pub course: String,
+    /// The student's username or id.
+    pub user: String,
+    /// Whether to leave out hidden grades, as the student sees it.
+    pub posted_only: bool,
+}
+
+impl Query for CourseGrade {
+    type Output = v1::ExplainCourseGradeResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        require_new_server("explaining a grade", session).await?;
+        let Self { course, user, posted_only } = self.clone();
+        session.call(v1::ExplainCourseGradeRequest { course, user, posted_only }).await
+    }
+}
+
+/// How a student's scores came about.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Scores {
+    /// The course's slug.
+    pub course: String,
+    /// The assignment's slug, or empty for all assignments.
+    pub assignment: String,
+    /// The student's username or id.
+    pub user: String,
+}
+
+impl Query for Scores {
+    type Output = Vec<v1::ScoreExplanation>;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        require_new_server("explaining a grade", session).await?;
+        explanation::fetch(&self.course, &self.assignment, &self.user, session).await
+    }
+}
+
+/// Returns the number of the attempt that counts for a student, or 0 if nothing was submitted. Also returns the
+/// student's current grade, even if the grade is hidden.
+///
+/// The caller sets the new grade on the returned attempt, even if the student submits again in the meantime.
+pub async fn current_attempt_and_grade(
+    assignment: &AssignmentRef,
+    user: &str,
+    session: &Session,
+) -> Result<(u32, Option<v1::Grade>)> {
+    match submission::get(assignment, user, 0, session).await {
+        Ok(submission) => Ok((submission.attempt, submission.grade)),
+        // There may be a grade without a submission.
+        Err(error) if error.is_refused_for("NOT_FOUND") => {
+            Ok((0, Marks { work_ref: WorkRef { hw: assignment.clone(), user: user.into() } }.run(session).await?.grade))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// A student's grade, and the rubric scores of the attempt that counts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Marks {
+    /// The student and the assignment.
+    pub work_ref: WorkRef,
+}
+
+impl Query for Marks {
+    type Output = v1::GetMarkingResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Grade];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.work_ref.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let WorkRef { hw: AssignmentRef { course, assignment }, user } = self.work_ref.clone();
+        session.call(v1::GetMarkingRequest { course, assignment, user, attempt: 0 }).await
+    }
+}
+
+/// Changes only the score of the `current` grade. A waived late deduction stays waived, unless the attempt is another.
+pub fn set_score(
+    hw: &AssignmentRef,
+    user: &str,
+    score: i64,
+    attempt: u32,
+    current: Option<v1::Grade>,
+) -> v1::SetGradeRequest {
+    let current = current.unwrap_or_default();
+    v1::SetGradeRequest {
+        course: hw.course.clone(),
+        assignment: hw.assignment.clone(),
+        user: user.into(),
+        score,
+        attempt,
+        base_revision: current.revision,
+        waive_late: current.late_waived && current.attempt == attempt,
+        only_this_student: current.own,
+        feedback: current.feedback,
+        reason: String::new(),
+    }
+}
+
+/// Posts or hides the grades of `users`. An empty list means all students.
+pub fn post(hw: &AssignmentRef, users: Vec<String>, hide: bool) -> v1::PostGradesRequest {
+    v1::PostGradesRequest { course: hw.course.clone(), assignment: hw.assignment.clone(), users, hide }
+}
+
+/// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new
+/// attempt may have arrived while the grader was reading the work.
+pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32> {
+    match (named, latest) {
+        (Some(named), _) => Ok(named),
+        (None, 0 | 1) => Ok(latest),
+        (None, _) => Err(Error::usage(format!(
+            "{user} submitted {latest} attempts; name the one that you graded, such as --attempt {latest}"
+        ))),
+    }
+}
+
+/// Returns the sentences to add if a new score doesn't count.
+pub fn excused_warning(grade: &v1::Grade) -> &'static str {
+    if grade.excused {
+        " The student is excused, so it doesn't count. To count it, use `extend set --excused false`."
+    } else {
+        ""
+    }
+}

@@ -4,19 +4,19 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use lectern_cli::courses::section::InSection;
+use lectern_cli::courses::section::InSection as _;
 use lectern_cli::coursework::submission::attempts_label;
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::operation::{Live, LiveData, Query as _, Ticket};
 use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::text;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
@@ -27,22 +27,21 @@ use super::keys::{
     SUBMIT_FOR_STUDENT, TESTS, UNGRADED,
 };
 use super::screen::{GradingScreen, Preview};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Cache, Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment::batch;
-use crate::assignments::builder::BuilderScreen;
-use crate::assignments::{assignment, builder};
+use crate::app::{Job, open};
+use crate::assignments::assignment;
 use crate::autograding::screen::CheckerScreen;
 use crate::courses::course::form::zone_of;
-use crate::deadlines::extensions::screen::ExtensionLoader;
+use crate::deadlines::extensions;
 use crate::grading::graders::screen::Graders;
 use crate::grading::rubrics::screen::RubricScreen;
-use crate::grading::submissions;
-use crate::legacy::listing::screen_of;
-use crate::legacy::section_filter::SectionFilter;
-use crate::people::student::screen::StudentScreen;
+use crate::grading::submissions::Submissions;
+use crate::grading::{grades, submissions};
+use crate::results::policy;
 use crate::ui::keys::{BUILD, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names};
 
 /// The message shown when the course has no students.
@@ -57,16 +56,13 @@ type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
 /// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
-    course_id: Option<String>,
-    assignment: LiveQuery<v1::Assignment>,
-    list: List<v1::SubmissionSummary>,
+    assignment: Live<assignment::Assignment>,
+    list: LiveTable<Submissions, v1::SubmissionSummary>,
     ungraded_only: bool,
     mine_only: bool,
-    section: SectionFilter,
-    posting: ConfirmedChange<Change>,
-    /// Whether the pending change hides grades rather than posting them.
-    is_hiding: bool,
-    extension_loader: ExtensionLoader,
+    section: SectionFilter<v1::SubmissionSummary>,
+    posting: Ticket<()>,
+    extensions_query: Live<extensions::Extensions>,
     extensions: Extensions,
     preview: Preview,
 }
@@ -76,7 +72,6 @@ impl QueueScreen {
     /// when the screen opens.
     pub fn new(assignment: v1::Assignment) -> Self {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
-        let course_id = Some(assignment.course_id.clone()).filter(|id| !id.is_empty());
         let username = |row: &v1::SubmissionSummary| labels::username(row.submitter.as_ref());
         let extensions = Extensions::default();
         let table = Table::new(
@@ -85,17 +80,17 @@ impl QueueScreen {
             NO_STUDENTS,
         )
         .extra_filter_text(username);
+        let mut live = Live::new(assignment::Assignment::of(&hw));
+        live.put(assignment);
         Self {
-            hw,
-            course_id,
-            assignment: LiveQuery::with_value(Some(assignment)),
-            list: List::new(table, "the submissions"),
+            assignment: live,
+            list: LiveTable::new(Submissions { hw: hw.clone() }, table, "the submissions"),
             ungraded_only: false,
             mine_only: false,
-            section: SectionFilter::default(),
-            posting: ConfirmedChange::default(),
-            is_hiding: false,
-            extension_loader: ExtensionLoader::default(),
+            section: SectionFilter::new(&hw.course),
+            posting: Ticket::default(),
+            extensions_query: Live::default(),
+            hw,
             extensions,
             preview: Preview::default(),
         }
@@ -107,24 +102,13 @@ impl QueueScreen {
         Self { ungraded_only: true, ..self }
     }
 
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.load_rows(cx);
-        self.load_assignment(cx);
-    }
-
-    /// Loads the extensions, unless they would reveal who wrote anonymous work.
-    fn load_extensions(&self, cx: &mut Cx<'_>) {
+    fn reload(&mut self) {
+        self.list.live().reload();
+        self.assignment.reload();
+        // The extensions would reveal who wrote anonymous work.
         if !self.names_hidden() {
-            cx.request(Effect::Read(Read::Overrides(self.hw.clone())));
+            self.extensions_query.set(extensions::Extensions::of(&self.hw));
         }
-    }
-
-    fn load_rows(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::Submissions(self.hw.clone())));
-    }
-
-    fn load_assignment(&mut self, cx: &mut Cx<'_>) {
-        self.assignment.load(cx, Effect::Read(Read::Assignment(self.hw.clone())));
     }
 
     /// Returns the selected student's work, or `None` if they haven't submitted anything.
@@ -182,7 +166,7 @@ impl QueueScreen {
         let grades = rows.iter().filter_map(|row| row.grade.as_ref());
         let (posted, hidden): (Vec<&v1::Grade>, Vec<&v1::Grade>) = grades.partition(|grade| grade.posted);
         let title = text::clean(&self.settings().title);
-        let scope = if self.section.is_active() { " in all sections" } else { "" };
+        let scope = if self.section.section().is_some() { " in all sections" } else { "" };
         let confirm = if hide {
             Confirm {
                 question: format!("Hide the grades of {} ({title}){scope}?", self.hw.assignment),
@@ -215,13 +199,13 @@ impl QueueScreen {
         rows.retain(|row| row.grade.is_some());
         let hide = rows.iter().all(|row| row.grade.as_ref().is_some_and(|grade| grade.posted));
         let students: Vec<v1::PersonRef> = rows.iter().filter_map(|row| row.submitter.clone()).collect();
-        let grades = match students.len() {
+        let whose = match &*students {
             // An empty list would post everybody's grades.
-            0 => return,
-            1 => "grade",
-            _ => "grades",
+            [] => return,
+            [student] => format!("the grade of {}", labels::name(Some(student))),
+            _ => format!("the grades of {}", count_students(students.len())),
         };
-        let subject = format!("the {grades} of {} in {}?", batch::describe_students(&students), self.hw.assignment);
+        let subject = format!("{whose} in {}?", self.hw.assignment);
         let confirm = if hide {
             Confirm {
                 question: format!("Hide {subject}"),
@@ -240,28 +224,21 @@ impl QueueScreen {
 
     /// Asks for confirmation, then posts or hides the grades of `users`. An empty list means all students.
     fn confirm_post(&mut self, confirm: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) {
-        let AssignmentRef { course, assignment } = self.hw.clone();
-        self.is_hiding = hide;
-        self.posting.ask(confirm, Change::PostGrades(v1::PostGradesRequest { course, assignment, users, hide }), cx);
+        let post = Job::change(grades::post(&self.hw, users, hide), move |response, cx| {
+            let done = if hide { "hidden" } else { "posted" };
+            cx.toast(Tone::Good, format!("{} {done}.", text::count(response.changed, "grade")));
+        });
+        self.posting = cx.start(post.confirm(confirm));
     }
 
     /// Opens the extension form for the selected students.
-    fn open_extension_form(&mut self, cx: &mut Cx<'_>) {
+    fn open_extension_form(&self, cx: &mut Cx<'_>) {
         let mut students: Vec<_> = self.list.table().targets().iter().filter_map(|row| row.submitter.clone()).collect();
         if students.len() > 1 {
-            cx.push(batch::more_time(&self.hw.course, vec![self.hw.assignment.clone()], students));
+            open::more_time_form(&self.hw, students, cx);
         } else if let Some(student) = students.pop() {
-            self.extension_loader.load(self.hw.clone(), student, cx);
+            extensions::form::open(self.hw.clone(), student, cx);
         }
-    }
-
-    fn finish_posting(&mut self, request: RequestId, result: Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
-        let Some(made) = self.posting.finish(request, result.map(|made| *made), cx) else { return };
-        if let Made::PostGrades(answer) = made {
-            let done = if self.is_hiding { "hidden" } else { "posted" };
-            cx.toast(Tone::Good, format!("{} {done}.", text::count(answer.changed, "grade")));
-        }
-        self.load(cx);
     }
 
     /// Returns the header, which shows the assignment's points, due date and grading progress.
@@ -298,8 +275,8 @@ impl QueueScreen {
 
     fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
         let theme = ctx.theme;
-        let is_shown = self.section.restriction(InSection::is_in);
-        let rows: Vec<_> = self.rows().iter().filter(|&row| is_shown.as_ref().is_none_or(|it| it(row))).collect();
+        let section = self.section.section();
+        let rows: Vec<_> = self.rows().iter().filter(|row| section.is_none_or(|it| row.is_in(it))).collect();
         let submitted = rows.iter().filter(|row| row.attempts > 0).count();
         // During anonymous grading, the list omits students who haven't submitted.
         let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();
@@ -380,9 +357,7 @@ impl Screen<Instructor> for QueueScreen {
             POST_ONE if self.list.table().targets().iter().all(|row| row.grade.is_none()) => {
                 Some("This student has no grade.".into())
             }
-            POST | HIDE | POST_ONE if self.posting.is_under_way() => {
-                Some("The last change is still being saved.".into())
-            }
+            POST | HIDE | POST_ONE if self.posting.is_running() => Some("The last change is still being saved.".into()),
             POST if saves_in_flight > 0 => Some(format!(
                 "{} still being saved. Try again in a moment.",
                 text::count(saves_in_flight as u64, "grade")
@@ -397,19 +372,17 @@ impl Screen<Instructor> for QueueScreen {
     fn opened(&mut self, cx: &mut Cx<'_>) {
         self.apply_filters(cx.model);
         self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
-        self.load(cx);
-        self.load_extensions(cx);
+        self.reload();
         // The assignment form needs the course's assignment groups. These groups aren't cached yet if the user came
         // here from the list of work to grade.
         if !cx.model.cache.policies.contains_key(&self.hw.course) {
-            cx.request(Effect::Read(Read::Policy(self.hw.course.clone())));
+            policy::load(&self.hw.course, cx);
         }
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_>) {
         self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
-        self.load(cx);
-        self.load_extensions(cx);
+        self.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -425,7 +398,7 @@ impl Screen<Instructor> for QueueScreen {
             OVERRIDE => self.open_extension_form(cx),
             EDIT_ASSIGNMENT => {
                 if let Some(assignment) = self.assignment.value() {
-                    cx.push(assignment::form::edit(assignment, cx.model));
+                    open::assignment_form(assignment, cx);
                 }
             }
             SELECT_ROW => {
@@ -434,14 +407,14 @@ impl Screen<Instructor> for QueueScreen {
             }
             STUDENT_PAGE => {
                 if let Some(student) = self.list.selected().and_then(|row| row.submitter.as_ref()) {
-                    cx.push(StudentScreen::new(&self.hw.course, student));
+                    open::student(&self.hw.course, student, cx);
                 }
             }
-            BUILD => cx.push(BuilderScreen::new(self.hw.clone(), builder::Part::Task)),
-            FETCH_WORK => cx.push(batch::fetch_work(&self.hw)),
-            SIMILAR => cx.push(crate::grading::similar::screen::form(&self.hw)),
+            BUILD => open::builder(&self.hw, cx),
+            FETCH_WORK => open::download_form(&self.hw, cx),
+            SIMILAR => open::similar_form(&self.hw, cx),
             TESTS => cx.push(CheckerScreen::new(self.hw.clone())),
-            GRADERS => cx.push(screen_of(Graders { hw: self.hw.clone() })),
+            GRADERS => cx.push(ListScreen::new(Graders { hw: self.hw.clone() })),
             MY_STUDENTS_ONLY => {
                 self.mine_only = !self.mine_only;
                 self.apply_filters(cx.model);
@@ -452,14 +425,8 @@ impl Screen<Instructor> for QueueScreen {
                     cx.push(submissions::form::form(&self.hw, &self.settings(), student, cx.model));
                 }
             }
-            SECTION_FILTER => {
-                self.section.select_next(&self.hw.course, cx);
-                self.list.restrict(self.section.restriction(InSection::is_in));
-            }
-            REFRESH => {
-                self.load(cx);
-                self.load_extensions(cx);
-            }
+            SECTION_FILTER => return self.section.act(action, self.list.table_mut(), cx),
+            REFRESH => self.reload(),
             _ => {
                 let was_used = self.list.act(action);
                 self.preview.select(self.selected_work(), cx);
@@ -484,45 +451,31 @@ impl Screen<Instructor> for QueueScreen {
         self.preview.select(self.selected_work(), cx);
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if self.section.receive(request, &message, cx) {
-            return self.list.restrict(self.section.restriction(InSection::is_in));
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list, &mut self.assignment, &mut self.extensions_query]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        self.section.answered(self.list.table_mut(), cx);
+        if let Some(mut rows) = self.list.live().arrived().cloned() {
+            cx.model.set_submissions(&self.hw, &mut rows);
+            self.list.set_cached(Some(rows));
+            self.preview.select(self.selected_work(), cx);
         }
-        match message {
-            Message::Paused => self.preview.on_debounce_elapsed(request, self.selected_work(), cx),
-            Message::Submissions(hw, mut result) => {
-                if let Ok(rows) = &mut result {
-                    cx.model.set_submissions(&hw, rows);
-                }
-                self.list.finish(request, result);
-                self.preview.select(self.selected_work(), cx);
-                // Reload only the rows. If each response reloaded both the rows and the assignment, the two requests
-                // would trigger each other forever.
-                if self.list.is_stale() {
-                    self.load_rows(cx);
-                }
-            }
-            Message::Assignment(result) => {
-                self.assignment.finish(request, result);
-                if self.assignment.is_stale() {
-                    self.load_assignment(cx);
-                }
-            }
-            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
-            Message::Changed(result) => self.finish_posting(request, result, cx),
-            Message::Overrides(result) => {
-                if let Ok(all) = &result {
-                    let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
-                    self.extensions.replace(all.iter().filter_map(own).collect());
-                }
-                self.extension_loader.finish(request, result, cx);
-            }
-            _ => {}
+        if let Some(all) = self.extensions_query.arrived() {
+            let own = |it: &v1::Override| Some((it.student.as_ref()?.username.clone(), it.settings?));
+            self.extensions.replace(all.iter().filter_map(own).collect());
         }
     }
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.posting.confirmed(request, cx);
+    fn saved(&mut self) {
+        self.reload();
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
+        if matches!(message, Message::Paused) {
+            self.preview.on_debounce_elapsed(request, self.selected_work(), cx);
+        }
     }
 
     fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
@@ -530,10 +483,9 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, Grade, Submission};
-        let id = self.course_id.as_deref();
-        if concerns(change, id, &[Assignment, Enrollment, Grade, Submission]) {
-            self.load(cx);
+        // The assignment's counts follow its submissions, and posting ends anonymous grading.
+        if concerns(change, cx.model.course_id(&self.hw.course), Submissions::EVENTS) {
+            self.assignment.reload();
         }
     }
 

@@ -6,17 +6,14 @@ use std::time::Duration;
 use lectern_cli::coursework::transfer;
 use lectern_extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, decode, is_docx, is_notebook};
 use lectern_files::archive;
-use lectern_proto::v1;
-use lectern_session::Session;
+use lectern_platform::fs::create_private_dir;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Error, Query, Result, Session};
 use lectern_text as text;
-use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::call;
 
-use crate::app::effects::{Env, FileText, Message, Work};
 use crate::app::model::WorkRef;
-use crate::app::program::Instructor;
-use crate::ui::private_files;
+use crate::grading::grades::Marks;
 
 /// The maximum size of a text file to show while grading. Larger files must be opened in an external viewer.
 const MAX_TEXT_BYTES: u64 = 512 * 1024;
@@ -29,49 +26,87 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of files to download and show for one submission.
 pub const MAX_SHOWN_FILES: usize = 20;
 
-/// Loads a student's submission and then its files. The submission and each file are sent to the screen as soon as they
-/// arrive. Attempt 0 selects the attempt that counts.
-pub async fn load_work(
-    env: &Env,
-    work_ref: &WorkRef,
-    attempt: u32,
-    reply: &Reply<Instructor>,
-) -> Result<Work, Failure> {
-    let request = v1::GetSubmissionRequest {
-        course: work_ref.hw.course.clone(),
-        assignment: work_ref.hw.assignment.clone(),
-        user: work_ref.user.clone(),
-        attempt,
-    };
-    let (answer, mut check) =
-        tokio::join!(call(&env.session, request, reply), fetch_check(&env.session, work_ref, attempt));
-    if let Ok(answer) = &answer
-        && let Some(submission) = &answer.submission
-        && check.as_ref().is_some_and(|check| check.attempt != submission.attempt)
-    {
-        // The fetched test results belong to the latest attempt, but the attempt that counts is an earlier one. Fetch
-        // the results of that earlier attempt instead.
-        check = self::fetch_check(&env.session, work_ref, submission.attempt).await;
+/// A student's attempt at an assignment, usually the one that counts. The attempt number is 0 if nothing was submitted.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Work {
+    /// The attempt's submission.
+    pub submission: v1::Submission,
+    /// The number of attempts that the student has made.
+    pub attempts: u32,
+    /// Which attempt counts, and why.
+    pub counted: v1::Counted,
+    /// The attempt's rubric scores, if the assignment has a rubric.
+    pub marking: Option<v1::Marking>,
+    /// The attempt's automatic test results, if the assignment has tests.
+    pub check: Option<Box<v1::Check>>,
+}
+
+/// The content of a submitted file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum FileText {
+    /// Plain text.
+    Text(String),
+    /// A notebook, split into cells.
+    Notebook(Notebook),
+    /// Text extracted from a PDF's pages, or the list of files in an archive. An external viewer shows such files
+    /// better.
+    Pages(String),
+    /// The file has no text to show, and must be opened in an external viewer.
+    Other,
+    /// The file is too large or damaged. Contains the reason.
+    Refused(String),
+    /// The file couldn't be downloaded.
+    Failed(Failure),
+}
+
+impl Work {
+    /// Returns the files whose content is loaded and shown.
+    pub fn shown_files(&self) -> impl Iterator<Item = &v1::FileRef> {
+        self.submission.files.iter().take(MAX_SHOWN_FILES)
     }
-    let work = match answer {
-        Ok(answer) => Work {
-            submission: answer.submission.unwrap_or_default(),
-            attempts: answer.attempts,
-            counted: answer.counted.unwrap_or_default(),
-            marking: answer.marking,
-            check,
-        },
-        Err(failure) if failure.has_reason("NOT_FOUND") => {
-            without_files(fetch_marks(&env.session, work_ref, reply).await?)
+}
+
+/// A student's attempt, without the contents of its files.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Attempt {
+    /// The student and the assignment.
+    pub work_ref: WorkRef,
+    /// The attempt's number, or 0 for the one that counts.
+    pub number: u32,
+}
+
+impl Query for Attempt {
+    type Output = Work;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let work_ref = &self.work_ref;
+        let request = v1::GetSubmissionRequest {
+            course: work_ref.hw.course.clone(),
+            assignment: work_ref.hw.assignment.clone(),
+            user: work_ref.user.clone(),
+            attempt: self.number,
+        };
+        let (response, mut check) = tokio::join!(session.call(request), fetch_check(session, work_ref, self.number));
+        let response = match response {
+            Err(error) if error.is_refused_for("NOT_FOUND") => {
+                return Marks { work_ref: work_ref.clone() }.run(session).await.map(without_files);
+            }
+            response => response?,
+        };
+        let submission = response.submission.unwrap_or_default();
+        if check.as_ref().is_some_and(|check| check.attempt != submission.attempt) {
+            // These test results belong to the latest attempt, but an earlier one counts.
+            check = fetch_check(session, work_ref, submission.attempt).await;
         }
-        Err(failure) => return Err(failure),
-    };
-    reply.send(Message::Work(work_ref.clone(), Ok(work.clone()))).await;
-    for file in work.submission.files.iter().take(MAX_SHOWN_FILES) {
-        let text = file_text(env, file).await;
-        reply.send(Message::FileText(file.file_id.clone(), text)).await;
+        Ok(Work {
+            submission,
+            attempts: response.attempts,
+            counted: response.counted.unwrap_or_default(),
+            marking: response.marking,
+            check,
+        })
     }
-    Ok(work)
 }
 
 /// Fetches an attempt's automatic test results. Attempt 0 selects the latest. Returns `None` on an error or timeout,
@@ -88,55 +123,54 @@ fn without_files(answer: v1::GetMarkingResponse) -> Work {
     Work { submission, marking: answer.marking, ..Work::default() }
 }
 
-/// Fetches the rubric scores of the attempt that counts.
-pub async fn fetch_marks(
-    session: &Session,
-    work_ref: &WorkRef,
-    reply: &Reply<Instructor>,
-) -> Result<v1::GetMarkingResponse, Failure> {
-    let request = v1::GetMarkingRequest {
-        course: work_ref.hw.course.clone(),
-        assignment: work_ref.hw.assignment.clone(),
-        user: work_ref.user.clone(),
-        attempt: 0,
-    };
-    call(session, request, reply).await
+/// The content of a submitted file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FileContent {
+    /// The file.
+    pub file: v1::FileRef,
 }
 
-async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
-    let session = &env.session;
-    if file.name.to_lowercase().ends_with(".pdf") || is_docx(&file.name) {
-        return document_text(session, file).await;
-    }
-    let is_archive = archive::is_archive(&file.name);
-    if is_binary(&file.name) && !is_archive {
-        return FileText::Other;
-    }
-    let max_bytes = match (is_archive, is_notebook(&file.name)) {
-        (true, _) => MAX_ARCHIVE_BYTES,
-        (_, true) => MAX_NOTEBOOK_BYTES,
-        _ => MAX_TEXT_BYTES,
-    };
-    if file.size > max_bytes {
-        return too_large(max_bytes);
-    }
-    let fetched = async {
-        let _guard = env.download_lock.lock().await;
-        let path = cache_path(session, file)?;
-        lectern_client::download(session.client(), &file.file_id, &path, true, &|_| {}).await?;
-        private_files::read(&path)
-    };
-    let fetched = fetched.await;
-    if let (true, Ok(bytes)) = (is_archive, &fetched) {
-        return match archive::tree(&file.name, bytes) {
-            Ok(tree) => FileText::Pages(tree),
-            Err(reason) => FileText::Refused(reason),
+impl Query for FileContent {
+    type Output = FileText;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let file = &self.file;
+        if file.name.to_lowercase().ends_with(".pdf") || is_docx(&file.name) {
+            return document_text(session, file).await;
+        }
+        let is_archive = archive::is_archive(&file.name);
+        if is_binary(&file.name) && !is_archive {
+            return Ok(FileText::Other);
+        }
+        let max_bytes = match (is_archive, is_notebook(&file.name)) {
+            (true, _) => MAX_ARCHIVE_BYTES,
+            (_, true) => MAX_NOTEBOOK_BYTES,
+            _ => MAX_TEXT_BYTES,
         };
+        if file.size > max_bytes {
+            return Ok(too_large(max_bytes));
+        }
+        let bytes = download(file, session).await?;
+        if is_archive {
+            return Ok(archive::tree(&file.name, &bytes).map_or_else(FileText::Refused, FileText::Pages));
+        }
+        Ok(decode_file(&file.name, &bytes))
     }
-    match fetched {
-        Ok(bytes) => decode_file(&file.name, &bytes),
-        Err(failure) => FileText::Failed(failure),
-    }
+}
+
+/// Downloads a file into the program's state directory, and returns its bytes.
+async fn download(file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
+    // One download at a time, in request order: the shown work comes first, and teammates' files share a path.
+    static DOWNLOADS: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
+    let _guard = DOWNLOADS.lock().await;
+    let name = transfer::local_name(&file.name);
+    let name = name.file_name().map_or_else(|| "file".into(), PathBuf::from);
+    let dir = session.profiles().dirs().state.join("submissions").join(transfer::local_name(&file.file_id));
+    create_private_dir(&dir).map_err(|error| Error::io(&dir, error))?;
+    let path = dir.join(name);
+    lectern_client::download(session.client(), &file.file_id, &path, true, &|_| {}).await?;
+    std::fs::read(&path).map_err(|error| Error::io(&path, error))
 }
 
 /// Parses a notebook into cells. Any other file is decoded as text, and its encoding is detected automatically.
@@ -154,10 +188,10 @@ fn too_large(max_bytes: u64) -> FileText {
 }
 
 /// Fetches the text of a PDF or Word document. If the cluster can't extract it, returns the reason.
-async fn document_text(session: &Session, file: &v1::FileRef) -> FileText {
+async fn document_text(session: &Session, file: &v1::FileRef) -> Result<FileText> {
     let request =
         v1::ReadFilePagesRequest { file_id: file.file_id.clone(), first_page: 1, page_count: MAX_DOCUMENT_PAGES };
-    match session.call(request).await {
+    Ok(match session.call(request).await {
         Ok(answer) => {
             let page = |page: &v1::Page| {
                 let text =
@@ -166,13 +200,13 @@ async fn document_text(session: &Session, file: &v1::FileRef) -> FileText {
             };
             FileText::Pages(answer.pages.iter().map(page).collect::<Vec<_>>().join("\n\n"))
         }
-        Err(error) if error.is_transient() => FileText::Failed(error.into()),
+        Err(error) if error.is_transient() => return Err(error),
         Err(error) => {
             // The message ends with advice for the file's author, which a grader can't follow.
             let message = error.to_string();
             FileText::Refused(message.rsplit_once("; ").map_or(message.as_str(), |(cause, _)| cause).to_owned())
         }
-    }
+    })
 }
 
 /// Returns true if the file extension indicates a binary format. Such files aren't worth downloading for display.
@@ -185,19 +219,8 @@ fn is_binary(name: &str) -> bool {
     extension.is_some_and(|extension| EXTENSIONS.contains(&extension.as_str()))
 }
 
-/// Returns the download path for a file, under the program's state directory. Creates the parent directory.
-fn cache_path(session: &Session, file: &v1::FileRef) -> Result<PathBuf, Failure> {
-    let name = transfer::local_name(&file.name);
-    let name = name.file_name().map_or_else(|| "file".into(), PathBuf::from);
-    let dir = session.profiles().dirs().state.join("submissions").join(transfer::local_name(&file.file_id));
-    private_files::make_dir(&dir)?;
-    Ok(dir.join(name))
-}
-
 #[cfg(test)]
 mod tests {
-    use lectern_tui_kit::remote::RequestId;
-
     use super::*;
     use crate::app::effects::Effect;
     use crate::grading::marking::grading_session::GradingSession;
@@ -218,8 +241,8 @@ mod tests {
         let grade = v1::Grade { revision: 1, automatic: true, ..v1::Grade::default() };
         let work = without_files(v1::GetMarkingResponse { grade: Some(grade), marking: None });
         grading.set_rubric(&work_ref.hw, v1::Rubric::default());
-        grading.start_load(&work_ref, RequestId(1));
-        grading.finish_load(&work_ref, RequestId(1), Ok(work));
+        let request = grading.start_load(&work_ref);
+        grading.finish_load(&work_ref, request, Ok(work));
         grading.type_score(&work_ref, "5".into());
         let Ok(Some(Effect::Grade { request, .. })) = grading.start_save(&work_ref) else { panic!("no grade") };
         assert_eq!((request.attempt, request.base_revision), (0, 1));

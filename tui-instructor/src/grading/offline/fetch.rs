@@ -1,90 +1,94 @@
-//! Runs `submission download` for a whole assignment, which saves each student's work in its own folder.
+//! Saves each student's work on an assignment in its own folder.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use lectern_cli::courses::mirror_dir;
-use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile};
+use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
 use lectern_cli::courses::section::SectionArg;
 use lectern_client::Destination;
 use lectern_files::safe_filename;
 use lectern_proto::v1;
-use lectern_session::args::{AssignmentRef, ForceArg, SaveDirArg};
-use lectern_session::{Error, Result, Session, output};
+use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::{Change, Error, Result, Session};
 use lectern_text as text;
-use serde_json::json;
 use tokio::task::JoinSet;
 
 use super::sheet::{Baseline, Sheet};
 use super::{FetchedState, GRADES, Layout, TIMESTAMP};
-use crate::grading::offline::args::NbgraderArg;
-use crate::grading::submissions::command::summaries;
+use crate::ui::records::summaries;
 
 /// The maximum number of submissions to request concurrently.
 const MAX_CONCURRENT_REQUESTS: usize = 4;
 
 /// Saves the attempt that counts for each student. Fetching again adds new work and removes work that no longer counts.
-/// Files that were edited locally are kept. With `with_history`, each folder also becomes a git repository.
-///
-/// `section` limits which students are added. Students who are already in the folder are always fetched.
-pub async fn fetch_all(
-    assignment: &AssignmentRef,
-    into: &SaveDirArg,
-    nbgrader: &NbgraderArg,
-    with_history: bool,
-    section: &SectionArg,
-    session: &Session,
-) -> Result<()> {
-    let layout = Layout::new(nbgrader, assignment);
-    section.require_names(assignment, session).await?;
-    let section = section.load(&assignment.course, session).await?;
-    let mut rows = summaries(assignment, false, session).await?;
-    let mut folder = super::open(&into.dir, &layout, assignment)?;
-    if let Some(section) = section {
-        // Also keep students of other sections who are already in the folder. Otherwise the sync would delete their
-        // files.
-        let is_in_folder = |student: &v1::PersonRef| FetchedState::load(&student.username, &folder).is_some();
-        rows.retain(|row| section.contains(row.submitter.as_ref()) || row.submitter.as_ref().is_some_and(is_in_folder));
-    }
-    let submissions = fetch_submissions(assignment, &rows, session).await?;
-    for work in submissions.iter().filter(|_| with_history) {
-        let student = work.submitter.clone().unwrap_or_default();
-        let dir = into.dir.join(layout.submission_dir(&student.username));
-        lectern_git::save_history(assignment, &student.user_id, work.attempt, &dir, session).await?;
-    }
-    let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &layout)).collect();
-    let files = folder.sync(wanted, into.force, session).await?;
-    if matches!(layout, Layout::Plain) {
-        fill_sheet(&into.dir.join(GRADES), &rows, &mut folder)?;
-    }
-    for warning in record_fetched_states(&rows, &mut folder)? {
-        output::note(&warning);
-    }
-    let value = json!({"students": submissions.len(), "files": mirror_dir::to_json(&into.dir, &files)});
-    session.show(value, || {
-        let submissions = text::count(submissions.len(), "student has", "students have");
-        format!("{submissions} submitted.\n{}", mirror_dir::describe(&into.dir, &files))
-    })
+/// Files that were edited locally are kept.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Download {
+    /// The assignment.
+    pub assignment: AssignmentRef,
+    /// The folder to save into.
+    pub dir: PathBuf,
+    /// Whether to replace files that were edited locally.
+    pub force: bool,
+    /// Selects nbgrader's layout. Holds the assignment's name there, or is empty for its slug.
+    pub nbgrader: Option<String>,
+    /// Whether each student's folder also becomes a git repository.
+    pub with_history: bool,
+    /// Limits which students are added. Students who are already in the folder are always updated.
+    pub section: Option<String>,
 }
 
-/// The outcome of [`fetch_into`].
-pub struct Fetched {
+/// The outcome of a [`Download`].
+#[derive(Default)]
+pub struct Downloaded {
     /// The number of students who have submitted.
     pub students: usize,
-    /// The changes since the last fetch that a grader should know about.
+    /// What happened to each file.
+    pub files: Vec<(String, SyncOutcome)>,
+    /// The changes since the last download that a grader should know about.
     pub warnings: Vec<String>,
 }
 
-/// Saves the work like [`fetch_all`] without any options, and returns the outcome instead of printing it.
-pub async fn fetch_into(assignment: &AssignmentRef, dir: &Path, session: &Session) -> Result<Fetched> {
-    let rows = summaries(assignment, false, session).await?;
-    let mut folder = super::open(dir, &Layout::Plain, assignment)?;
-    let submissions = fetch_submissions(assignment, &rows, session).await?;
-    let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &Layout::Plain)).collect();
-    folder.sync(wanted, ForceArg::default(), session).await?;
-    fill_sheet(&dir.join(GRADES), &rows, &mut folder)?;
-    Ok(Fetched { students: submissions.len(), warnings: record_fetched_states(&rows, &mut folder)? })
+impl Download {
+    /// Creates a download of all students' work in the plain layout.
+    pub fn new(assignment: AssignmentRef, dir: PathBuf) -> Self {
+        Self { assignment, dir, force: false, nbgrader: None, with_history: false, section: None }
+    }
+}
+
+impl Change for Download {
+    type Output = Downloaded;
+
+    async fn apply(self, session: &Session) -> Result<Downloaded> {
+        let Self { ref assignment, dir, force, nbgrader, with_history, section } = self;
+        let layout = Layout::new(nbgrader.as_deref(), assignment);
+        let section = SectionArg { section };
+        section.require_names(assignment, session).await?;
+        let section = section.load(&assignment.course, session).await?;
+        let mut rows = summaries(assignment, false, session).await?;
+        let mut folder = super::open(&dir, &layout, assignment)?;
+        if let Some(section) = section {
+            // Also keep students of other sections who are already in the folder. Otherwise the sync would delete their
+            // files.
+            let is_in_folder = |student: &v1::PersonRef| FetchedState::load(&student.username, &folder).is_some();
+            rows.retain(|row| {
+                section.contains(row.submitter.as_ref()) || row.submitter.as_ref().is_some_and(is_in_folder)
+            });
+        }
+        let submissions = fetch_submissions(assignment, &rows, session).await?;
+        for work in submissions.iter().filter(|_| with_history) {
+            let student = work.submitter.clone().unwrap_or_default();
+            let dir = dir.join(layout.submission_dir(&student.username));
+            lectern_git::save_history(assignment, &student.user_id, work.attempt, &dir, session).await?;
+        }
+        let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &layout)).collect();
+        let files = folder.sync(wanted, ForceArg { force }, session).await?;
+        if matches!(layout, Layout::Plain) {
+            fill_sheet(&dir.join(GRADES), &rows, &mut folder)?;
+        }
+        Ok(Downloaded { students: submissions.len(), files, warnings: record_fetched_states(&rows, &mut folder)? })
+    }
 }
 
 /// Fetches the attempt that counts for each student who has submitted, in the order of `rows`.

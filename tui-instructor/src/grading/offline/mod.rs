@@ -11,14 +11,17 @@
 //! `grades.csv` in the format of `nbgrader export`.
 
 pub mod args;
-mod feedback;
+pub mod command;
 mod fetch;
+pub mod form;
 mod sheet;
+#[cfg(test)]
+pub mod tests;
 mod written;
 
-pub use feedback::run as feedback;
-pub use fetch::{fetch_all, fetch_into, fetch_submissions};
-pub use sheet::{escape_cell, unescape_cell};
+pub use fetch::{Download, Downloaded, fetch_submissions};
+// MOVED
+pub use crate::ui::table_file::escape_cell;
 
 use std::path::Path;
 
@@ -28,8 +31,6 @@ use lectern_proto::v1;
 use lectern_session::Result;
 use lectern_session::args::AssignmentRef;
 use serde_json::{Value, json};
-
-use crate::grading::offline::args::NbgraderArg;
 
 const GRADES: &str = "grades.csv";
 const FEEDBACK: &str = "feedback";
@@ -45,11 +46,11 @@ enum Layout {
 }
 
 impl Layout {
-    fn new(arg: &NbgraderArg, assignment: &AssignmentRef) -> Self {
-        match &arg.nbgrader {
+    fn new(nbgrader: Option<&str>, assignment: &AssignmentRef) -> Self {
+        match nbgrader {
             None => Self::Plain,
-            Some(name) if name.is_empty() => Self::Nbgrader(assignment.assignment.clone()),
-            Some(name) => Self::Nbgrader(name.clone()),
+            Some("") => Self::Nbgrader(assignment.assignment.clone()),
+            Some(name) => Self::Nbgrader(name.into()),
         }
     }
 

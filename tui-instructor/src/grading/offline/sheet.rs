@@ -14,6 +14,8 @@ use lectern_table::{EncodingWarning, Line, NumberFormat, Table, to_csv};
 use lectern_text::format;
 use serde_json::json;
 
+use crate::ui::table_file::{escape_cell, unescape_cell};
+
 /// The accepted names of the username column, including those that other systems use.
 const USERNAME: &[&str] = &["username", "student_id", "login_id"];
 const SCORE: &[&str] = &["score"];
@@ -234,20 +236,6 @@ impl Sheet {
         let feedback = Some(Self::cell(row, self.column(FEEDBACK_TEXT))).filter(|text| !text.is_empty());
         Ok(Marks { score, feedback })
     }
-}
-
-/// Leading characters that need escaping: those that start a spreadsheet formula, and the escaping apostrophe itself.
-const ESCAPED_PREFIXES: [char; 7] = ['=', '+', '-', '@', '\t', '\r', '\''];
-
-/// Escapes text for a CSV cell, so that spreadsheets don't treat it as a formula.
-pub fn escape_cell(text: &str) -> String {
-    if text.starts_with(ESCAPED_PREFIXES) { format!("'{text}") } else { text.to_owned() }
-}
-
-/// Undoes [`escape_cell`].
-pub fn unescape_cell(cell: &str) -> String {
-    let bare = cell.strip_prefix('\'').filter(|rest| rest.starts_with(ESCAPED_PREFIXES));
-    bare.unwrap_or(cell).to_owned()
 }
 
 #[cfg(test)]

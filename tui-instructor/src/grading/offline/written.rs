@@ -13,7 +13,7 @@ use lectern_session::{Error, Result, Session, output};
 use super::sheet::{Baseline, Marks, Sheet};
 use super::{FEEDBACK, FetchedState, GRADES, Layout, TIMESTAMP};
 use crate::grading::offline::args::UploadFeedbackArgs;
-use crate::grading::submissions::command::summaries;
+use crate::ui::records::summaries;
 
 /// The prefix of a student's pseudonym during anonymous grading. Real usernames can't contain `~`.
 const PSEUDONYM_PREFIX: &str = "anon~";

@@ -4,3 +4,75 @@ pub mod args;
 pub mod command;
 pub mod keys;
 pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Change, Query, Result, Session};
+
+use crate::rule_change::old_server;
+
+/// A course's regrade requests, including decided ones.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RegradeRequests {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for RegradeRequests {
+    type Output = Vec<v1::Thread>;
+    const EVENTS: &[EventKind] = &[EventKind::Enrollment, EventKind::Grade, EventKind::ReadState, EventKind::Thread];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListRegradesRequest { course: self.course.clone(), ..Default::default() }).await
+    }
+}
+
+/// What the staff answer to a regrade request.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Decision {
+    /// Whether the request is granted.
+    pub grant: bool,
+    /// The message to the student.
+    pub body: String,
+    /// The new score before any late deduction.
+    pub entered_score: Option<i64>,
+    /// The new score after any late deduction.
+    pub score: Option<i64>,
+}
+
+/// Grants or declines a regrade request, unless the grade has changed since `current` was read.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Decide {
+    /// The course's slug.
+    pub course: String,
+    /// The request's number.
+    pub number: u64,
+    /// The request as the user saw it.
+    pub current: v1::Regrade,
+    /// The answer.
+    pub decision: Decision,
+}
+
+impl Change for Decide {
+    type Output = v1::Thread;
+
+    async fn apply(self, session: &Session) -> Result<v1::Thread> {
+        let Self { course, number, current, decision: Decision { grant, body, entered_score, score } } = self;
+        if entered_score.is_some() && current.score_before.is_some() && current.entered_score.is_none() {
+            return Err(old_server("--given"));
+        }
+        let grade_revision = current.grade_revision;
+        let request = v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision, entered_score };
+        Ok(session.call(request).await?.thread.unwrap_or_default())
+    }
+}
+
+/// Passes a request to a staff member, or to the course's instructors if `user` is empty.
+fn reassign(course: &str, number: u64, user: String) -> v1::RouteRegradeRequest {
+    v1::RouteRegradeRequest { course: course.into(), number, user }
+}

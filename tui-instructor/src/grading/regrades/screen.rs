@@ -1,29 +1,28 @@
 //! The list of a course's regrade requests, and the forms for granting, denying and reassigning them.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_cli::grading::regrade::{reviewer, scores, team};
 use lectern_proto::v1;
 use lectern_text::format::{parse_points, points, regrade_state};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::keys::{DENY, GRANT, MINE_ONLY, REASSIGN, REGRADES_SCOPE, SEE_WORK};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
+use super::{Decide, Decision, RegradeRequests, reassign};
 use crate::app::model::AssignmentRef;
-use crate::app::program::Cx;
+use crate::app::{Cx, Instructor, Job, Rows};
 use crate::grading::marking::screen::GradingScreen;
-use crate::legacy::form::{FieldError, FormAction, FormScreen};
-use crate::legacy::listing::{Listing, Rows};
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
 
 /// The message shown when the list is empty.
 const NO_REQUESTS: &str = "No regrade requests in this course.";
@@ -32,12 +31,13 @@ const NO_REQUESTS: &str = "No regrade requests in this course.";
 pub struct Regrades {
     course: String,
     mine_only: bool,
+    section: SectionFilter<v1::Thread>,
 }
 
 impl Regrades {
     /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { course: course.to_owned(), mine_only: false }
+        Self { course: course.to_owned(), mine_only: false, section: SectionFilter::new(course) }
     }
 
     fn open_submission(&self, thread: &v1::Thread, cx: &mut Cx<'_>) {
@@ -48,13 +48,10 @@ impl Regrades {
     }
 }
 
-impl Listing for Regrades {
+impl Listing<Instructor> for Regrades {
     type Row = v1::Thread;
-    type Value = Vec<v1::Thread>;
+    type Query = RegradeRequests;
 
-    const EVENTS: &'static [v1::EventKind] =
-        &[v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::ReadState, v1::EventKind::Thread];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN, GRANT, DENY, REASSIGN, SEE_WORK];
     const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
 
@@ -64,7 +61,11 @@ impl Listing for Regrades {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Thread| it.number.to_string();
-        List::new(Table::new(columns(), key, NO_REQUESTS), "the regrade requests")
+        LiveTable::new(
+            RegradeRequests { course: self.course.clone() },
+            Table::new(columns(), key, NO_REQUESTS),
+            "the regrade requests",
+        )
     }
 
     fn title(&self) -> String {
@@ -73,19 +74,7 @@ impl Listing for Regrades {
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
         let label = if self.mine_only { "Your regrade requests" } else { "Regrade requests" };
-        format!("{label} in {}", self.course)
-    }
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Regrades(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Regrades(requests) = message { Some(requests) } else { None }
+        self.section.heading(&format!("{label} in {}", self.course))
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -97,41 +86,32 @@ impl Listing for Regrades {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        let thread = rows.selected();
-        match *action {
-            SEE_WORK => {
-                if let Some(thread) = thread {
-                    self.open_submission(thread, cx);
-                }
+        match (*action, rows.selected()) {
+            (OPEN, Some(thread)) => {
+                let id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
+                cx.push(ThreadScreen::new(thread.clone(), id, Role::Staff));
             }
-            GRANT | DENY => {
-                if let Some(thread) = thread
-                    && let Some(regrade) = open_regrade(thread)
-                {
+            (SEE_WORK, Some(thread)) => self.open_submission(thread, cx),
+            (GRANT | DENY, Some(thread)) => {
+                if let Some(regrade) = open_regrade(thread) {
                     cx.push(decision_form(thread, regrade, *action == GRANT));
                 }
             }
-            REASSIGN => {
-                if let Some(thread) = thread {
-                    cx.push(reassign_form(thread));
-                }
-            }
-            MINE_ONLY => {
+            (REASSIGN, Some(thread)) => cx.push(reassign_form(thread)),
+            (MINE_ONLY, _) => {
                 self.mine_only = !self.mine_only;
                 let only = self.mine_only;
                 let is_mine = |thread: &v1::Thread| thread.regrade.as_ref().is_some_and(|it| it.mine);
                 let empty = if only { "No regrade requests for you." } else { NO_REQUESTS };
                 rows.keep_only(move |thread| !only || is_mine(thread), empty);
             }
-            _ => return false,
+            _ => return self.section.act(action, rows.table_mut(), cx),
         }
         true
     }
 
-    fn open(&self, thread: &v1::Thread, cx: &mut Cx<'_>) -> bool {
-        let id = cx.model.course_id(&self.course).map(ToOwned::to_owned);
-        cx.push(ThreadScreen::new(thread.clone(), id, Role::Staff));
-        true
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.section.answered(rows.table_mut(), cx);
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
@@ -169,7 +149,7 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
         fields.push(Field::points("score", "New score").required().hint(hint));
     }
     fields.push(Field::body("body", "Reply").required().hint("for the student (Markdown)").rows(6));
-    let (course, number, revision) = (thread.course_slug.clone(), thread.number, regrade.grade_revision);
+    let (course, number, current) = (thread.course_slug.clone(), thread.number, regrade.clone());
     // Servers before 0.3 take only the score after the deduction.
     let is_before_deduction = regrade.entered_score.is_some();
     let verb = if grant { "Grant" } else { "Deny" };
@@ -179,32 +159,24 @@ fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> For
         } else {
             None
         };
-        let (course, body) = (course.clone(), form.text("body"));
-        let request = v1::DecideRegradeRequest {
-            course,
-            number,
+        let decision = Decision {
             grant,
-            body,
-            score: score.filter(|_| !is_before_deduction),
-            grade_revision: revision,
+            body: form.text("body"),
             entered_score: score.filter(|_| is_before_deduction),
+            score: score.filter(|_| !is_before_deduction),
         };
-        Ok(FormAction::from(Change::DecideRegrade(request)))
+        Ok(Job::change(Decide { course: course.clone(), number, current: current.clone(), decision }, |thread, cx| {
+            let regrade = thread.regrade.unwrap_or_default();
+            cx.toast(Tone::Good, format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)));
+        }))
     })
-    .on_conflict(Read::Regrades(thread.course_slug.clone()), move |message, _, _| {
-        let Message::Regrades(Ok(latest)) = message else { return None };
+    .on_conflict(RegradeRequests { course: thread.course_slug.clone() }, move |latest, _, _| {
         let thread = latest.iter().find(|it| it.number == number)?;
         Some(decision_form(thread, open_regrade(thread)?, grant))
     })
     .note(match team(regrade) {
         team if grant && !team.is_empty() => format!("A decision is final. The new score is also that of {team}."),
         _ => "A decision is final. The student sees it with the score before and after.".into(),
-    })
-    .on_success(|made, cx| {
-        if let Made::DecideRegrade(v1::DecideRegradeResponse { thread: Some(thread) }) = made {
-            let regrade = thread.regrade.clone().unwrap_or_default();
-            cx.toast(Tone::Good, format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)));
-        }
     })
 }
 
@@ -213,14 +185,10 @@ fn reassign_form(thread: &v1::Thread) -> FormScreen {
     let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
     let (course, number) = (thread.course_slug.clone(), thread.number);
     FormScreen::new(format!("Reassign: {}", thread.title), "this", Form::new([field]), move |form| {
-        let request = v1::RouteRegradeRequest { course: course.clone(), number, user: form.text("user") };
-        Ok(FormAction::from(Change::RouteRegrade(request)))
-    })
-    .on_success(|made, cx| {
-        if let Made::RouteRegrade(v1::RouteRegradeResponse { thread: Some(thread) }) = made {
-            let regrade = thread.regrade.clone().unwrap_or_default();
+        Ok(Job::change(reassign(&course, number, form.text("user")), |done, cx| {
+            let regrade = done.thread.and_then(|thread| thread.regrade).unwrap_or_default();
             cx.toast(Tone::Good, format!("Reassigned to {}.", reviewer(&regrade)));
-        }
+        }))
     })
 }
 

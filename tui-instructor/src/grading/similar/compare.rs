@@ -4,15 +4,15 @@
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
+use lectern_proto::v1::EventKind;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Error, Query, Result, Session};
 use lectern_text as text;
 
 use super::export::{self, RESULT};
+use super::pairs;
 use super::report::Pair;
-use super::show;
-use crate::grading::similar::args::ExportSimilarArgs;
-use crate::grading::submissions::command::summaries;
+use crate::ui::records::summaries;
 
 /// The maximum number of pairs of similar submissions to list.
 const MAX_PAIRS: usize = 1_000;
@@ -59,16 +59,24 @@ pub struct ListedPair {
     pub pair: Pair,
 }
 
+impl Query for CompareOptions {
+    type Output = Comparison;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Comparison> {
+        compare(self, session).await
+    }
+}
+
 /// Exports the submissions and runs JPlag, if `options` asks for that. Then reads JPlag's result, if there is one.
-pub async fn compare(options: &CompareOptions, session: &Session) -> Result<Comparison> {
+async fn compare(options: &CompareOptions, session: &Session) -> Result<Comparison> {
     let mut comparison = Comparison::default();
     if options.export {
         if let Some(jar) = &options.jar {
             // Check that the jar file exists before exporting, because exporting moves JPlag's previous result away.
             std::fs::metadata(jar).map_err(|error| Error::io(jar, error))?;
         }
-        let CompareOptions { assignment, dir, with, .. } = options.clone();
-        let exported = export::export(&ExportSimilarArgs { assignment, dir, with }, session).await?;
+        let exported = export::export(&options.assignment, &options.dir, &options.with, session).await?;
         if exported.submissions == 0 || (exported.submissions == 1 && options.with.is_empty()) {
             return Err(Error::usage("a comparison needs at least two submissions"));
         }
@@ -80,8 +88,8 @@ pub async fn compare(options: &CompareOptions, session: &Session) -> Result<Comp
     let result = options.result();
     if result.exists() {
         let rows = summaries(&options.assignment, false, session).await?;
-        let report = show::open(&result)?;
-        let labels = show::Labels::new(&rows);
+        let report = pairs::open(&result)?;
+        let labels = pairs::Labels::new(&rows);
         let listed = |(number, pair): (u32, Pair)| ListedPair { number, labels: labels.of(&pair), pair };
         comparison.pairs = Some(matching_pairs(report.pairs()).map(listed).collect());
     }

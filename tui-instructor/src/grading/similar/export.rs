@@ -1,22 +1,18 @@
-//! The `similar export` subcommand, which downloads all submissions into the folder layout that JPlag expects.
+//! Downloads all submissions into the folder layout that JPlag expects.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use lectern_cli::courses::mirror_dir;
 use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
 use lectern_cli::coursework::{assignment, starter};
 use lectern_files::safe_filename;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, ForceArg};
 use lectern_session::{Error, Result, Session};
-use lectern_text as text;
-use serde_json::json;
 
 use super::layout::{self, EARLIER, STARTER, SUBMISSIONS};
 use crate::grading::offline;
-use crate::grading::similar::args::ExportSimilarArgs;
-use crate::grading::submissions::command::summaries;
+use crate::ui::records::summaries;
 
 /// JPlag's language names, each with its file extensions.
 const LANGUAGES: [(&str, &[&str]); 13] = [
@@ -55,27 +51,13 @@ pub struct Exported {
     pub arguments: Vec<String>,
 }
 
-pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
-    let ExportSimilarArgs { assignment, dir, .. } = args;
-    let Exported { submissions, language, files, arguments } = export(args, session).await?;
-    let command = shell_command(&arguments);
-    let value = json!({
-        "submissions": submissions, "language": language, "command": command, "files": mirror_dir::to_json(dir, &files),
-    });
-    session.show(value, || {
-        let count = text::count(submissions, "submission", "submissions");
-        let result = quoted(&dir.join(RESULT));
-        format!(
-            "{count} to compare.\n{}\n\nRun JPlag 6.2 or newer (https://github.com/jplag/JPlag/releases):\n  {command}\n\
-             Then list the similar passages:\n  lectern-instructor similar show {result} {assignment}",
-            mirror_dir::describe(dir, &files)
-        )
-    })
-}
-
 /// Saves the work in the folder, and sets an earlier result aside.
-pub async fn export(args: &ExportSimilarArgs, session: &Session) -> Result<Exported> {
-    let ExportSimilarArgs { assignment, dir, with } = args;
+pub async fn export(
+    assignment: &AssignmentRef,
+    dir: &Path,
+    with: &[AssignmentRef],
+    session: &Session,
+) -> Result<Exported> {
     if with.contains(assignment) {
         return Err(Error::usage(format!("{assignment} is compared anyway; name another one with --with")));
     }
@@ -205,7 +187,7 @@ pub fn shell_command(arguments: &[String]) -> String {
 }
 
 /// Quotes a path for the shell, if necessary.
-fn quoted(path: &Path) -> String {
+pub fn quoted(path: &Path) -> String {
     let path = path.display().to_string();
     let is_plain =
         path.chars().all(|c| c.is_ascii_alphanumeric() || "/._-+~@".contains(c)) && !path.starts_with(['-', '~']);

@@ -5,36 +5,17 @@
 //! submissions, and the server records those reads as usual.
 
 pub mod args;
+pub mod command;
 mod compare;
 mod export;
 pub mod keys;
 mod layout;
+mod pairs;
 mod report;
 pub mod screen;
-mod show;
-
-use lectern_session::{Result, Session};
-
-use crate::grading::similar::args::SimilarCommand;
-
-pub use compare::{CompareOptions, Comparison, ListedPair, compare};
 #[cfg(test)]
-pub use report::Pair;
-pub use report::{LineRange, Passage};
-pub use show::{PairDetails, case_request, describe_range, percent, read_pair};
+pub mod tests;
 
-/// Runs a `similar` subcommand.
-pub async fn run(command: SimilarCommand, session: &Session) -> Result<()> {
-    match command {
-        SimilarCommand::Export(args) => export::run(&args, session).await,
-        SimilarCommand::Show { result, assignment, pair: None, limit } => {
-            show::list(&result, &assignment, limit, session).await
-        }
-        SimilarCommand::Show { result, assignment, pair: Some(pair), .. } => {
-            show::pair(&result, &assignment, pair, session).await
-        }
-        SimilarCommand::Case { result, assignment, pair, note } => {
-            show::case(&result, &assignment, pair, &note, session).await
-        }
-    }
-}
+pub use compare::{CompareOptions, Comparison, ListedPair};
+pub use pairs::{PairDetails, Passages, case_request, describe_range, percent};
+pub use report::{LineRange, Passage};

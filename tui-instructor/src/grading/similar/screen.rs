@@ -2,17 +2,15 @@
 //! list of similar pairs, and a side-by-side view of one pair.
 
 use std::collections::HashSet;
-use std::path::PathBuf;
 
 use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Screen, Tone};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::{placeholders, text};
@@ -20,16 +18,17 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
+use super::Passages;
 use super::keys::{OPEN_CASE, PASSAGES_SCOPE, SIMILAR_SCOPE};
-use crate::app::effects::{Change, Effect, Made, Message, Read};
+use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::grading::similar::{
     CompareOptions, Comparison, LineRange, ListedPair, PairDetails, Passage, case_request, describe_range, percent,
 };
-use crate::legacy::form::{FieldError, FormAction, FormScreen};
-use crate::legacy::import::one_path;
 use crate::ui::fields::{Choice, choice, chosen, split_names};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::import::one_path;
 
 const STEPS: [Choice<bool>; 2] = [("new", "compare the current work", true), ("last", "show the last result", false)];
 /// The width of a line number and the space after it.
@@ -44,14 +43,14 @@ pub fn form(hw: &AssignmentRef) -> FormScreen {
         choice("step", "Do", &STEPS, true),
     ]);
     let assignment = hw.clone();
-    FormScreen::new(format!("Compare the work of {}", hw.assignment), "the comparison", form, move |form| {
+    FormScreen::opening(format!("Compare the work of {}", hw.assignment), "the comparison", form, move |form| {
         let earlier = |name: &String| {
             name.parse::<AssignmentRef>().map_err(|_| FieldError {
                 field: "with",
                 message: format!("{name} is not a course and an assignment, such as cs101/hw1."),
             })
         };
-        Ok(FormAction::Compare(CompareOptions {
+        Ok(SimilarScreen::new(CompareOptions {
             assignment: assignment.clone(),
             dir: one_path(form, "dir")?,
             with: split_names(&form.text("with")).iter().map(earlier).collect::<Result<_, _>>()?,
@@ -69,7 +68,8 @@ pub struct SimilarScreen {
     /// The command line that the user can run to compare the exported submissions with JPlag.
     command: Option<String>,
     is_comparing: bool,
-    list: List<ListedPair, Comparison>,
+    /// Not among the screen's `queries`, because an automatic reload would export again and move the result away.
+    list: LiveTable<CompareOptions, ListedPair>,
 }
 
 impl SimilarScreen {
@@ -85,13 +85,16 @@ impl SimilarScreen {
         ];
         let empty = "JPlag found no similar passages. It finds none in very short files, even if they are the same.";
         let table = Table::new(columns, |row: &ListedPair| row.number.to_string(), empty);
-        let list = List::with_rows(table, "the comparison", |it: &Comparison| it.pairs.clone().unwrap_or_default());
+        let list = LiveTable::with_rows(options.clone(), table, "the comparison", |it: &Comparison| {
+            it.pairs.clone().unwrap_or_default()
+        });
         Self { options, command: None, is_comparing: false, list }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
         self.is_comparing = true;
-        self.list.ask(cx, Effect::Read(Read::Comparison(self.options.clone())));
+        self.list.live().set(self.options.clone());
+        self.list.poll(cx);
     }
 }
 
@@ -119,10 +122,13 @@ impl Screen<Instructor> for SimilarScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.list.selected()) {
             (OPEN, Some(row)) => cx.push(PassagesScreen {
-                result: self.options.result(),
-                hw: self.options.assignment.clone(),
                 number: row.number,
-                details: LiveQuery::default(),
+                hw: self.options.assignment.clone(),
+                details: Live::new(Passages {
+                    result: self.options.result(),
+                    hw: self.options.assignment.clone(),
+                    number: row.number,
+                }),
                 scroll: Scroll::default(),
             }),
             (REFRESH, _) => self.load(cx),
@@ -139,10 +145,9 @@ impl Screen<Instructor> for SimilarScreen {
         Some(&mut self.list)
     }
 
-    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
-        let Message::Comparison(result) = message else { return };
-        self.is_comparing = false;
-        if let Some(comparison) = self.list.finish(request, result) {
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        self.is_comparing &= !self.list.poll(cx);
+        if let Some(comparison) = self.list.live().arrived() {
             // Export the submissions only once. Later refreshes just reread the comparison's result.
             self.options.export = false;
             self.command = comparison.command.clone().or_else(|| self.command.take());
@@ -177,27 +182,24 @@ impl Screen<Instructor> for SimilarScreen {
 
 /// Shows the similar passages of two submissions side by side.
 struct PassagesScreen {
-    result: PathBuf,
     hw: AssignmentRef,
     number: u32,
-    details: LiveQuery<PairDetails>,
+    details: Live<Passages>,
     scroll: Scroll,
 }
 
 impl PassagesScreen {
     fn case_form(&self, details: &PairDetails) -> FormScreen {
         let form = Form::new([Field::body("note", "Note").required().hint("what you saw in the passages")]);
-        let (hw, course, details) = (self.hw.clone(), self.hw.course.clone(), details.clone());
+        let (hw, details) = (self.hw.clone(), details.clone());
         FormScreen::new(format!("Case about {}", details.people.join(" and ")), "the case", form, move |form| {
-            Ok(Change::CreateThread(case_request(&hw, &details, &form.text("note"))).into())
+            let course = hw.course.clone();
+            Ok(Job::change(case_request(&hw, &details, &form.text("note")), move |created, cx| {
+                let number = created.thread.map_or(0, |thread| thread.number);
+                cx.toast(Tone::Good, format!("Opened the case as thread {course}/{number}."));
+            }))
         })
         .note("Only staff who see both students can read it. It lists where the passages are.")
-        .on_success(move |made, cx| {
-            if let Made::CreateThread(response) = made {
-                let number = response.thread.as_ref().map_or(0, |thread| thread.number);
-                cx.toast(Tone::Good, format!("Opened the case as thread {course}/{number}."));
-            }
-        })
     }
 }
 
@@ -266,14 +268,13 @@ impl Screen<Instructor> for PassagesScreen {
         (*action == OPEN_CASE && self.details.value().is_none()).then(|| "The passages are not loaded yet.".into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.details.load(cx, Effect::Read(Read::Passages(self.result.clone(), self.hw.clone(), self.number)));
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.details]
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match (*action, self.details.value()) {
             (OPEN_CASE, Some(details)) => cx.push(self.case_form(details)),
-            (REFRESH, _) => self.opened(cx),
             _ => return self.scroll.act(action),
         }
         true
@@ -281,12 +282,6 @@ impl Screen<Instructor> for PassagesScreen {
 
     fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
         self.scroll.mouse(event);
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
-        if let Message::Passages(result) = message {
-            self.details.finish(request, result);
-        }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -1,20 +1,26 @@
 //! The `submission` subcommands list, show and download students' work. The `next` subcommand lists work to grade.
 
 use lectern_cli::courses::section::SectionArg;
+use lectern_cli::courses::{course, mirror_dir};
 use lectern_cli::coursework::assignment::grades_to_post;
-use lectern_cli::coursework::{submission, transfer};
+use lectern_cli::coursework::{folder, submission, transfer};
 use lectern_cli::json;
 use lectern_proto::v1;
-use lectern_session::args::AssignmentRef;
-use lectern_session::{Result, Session, output, pages};
+use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::{Change as _, Error, Query as _, Result, Session, input, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::grading::submissions::args::SubmissionCommand;
-use crate::grading::submissions::diff;
-use crate::grading::submissions::diff::Base;
-use crate::grading::{offline, rubrics};
+use super::args::{StaffSubmissionArgs, SubmissionCommand};
+use super::diff::{Base, Changes};
+use super::{describe_submitted, is_counted, submit_files};
+use crate::app::model::WorkRef;
+use crate::grading::offline::{Download, Downloaded};
+use crate::ui::dates;
+
+// MOVED
+pub use crate::ui::records::summaries;
 
 pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     match command {
@@ -22,10 +28,9 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             submission::print_attempts(&assignment, &user, session).await
         }
         SubmissionCommand::List { assignment, user: None, needs_grading, section } => {
-            section.require_names(&assignment, session).await?;
             list(&assignment, needs_grading, &section, session).await
         }
-        SubmissionCommand::Add(args) => super::for_student::run(args, session).await,
+        SubmissionCommand::Add(args) => create(args, session).await,
         SubmissionCommand::Show { assignment, user, attempt } => {
             let (found, counted) = submission::get_with_counted(&assignment, &user, attempt, session).await?;
             let mut value = json::submission(&found);
@@ -42,7 +47,7 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             let (course, assignment) = (assignment.course, assignment.assignment);
             let request = v1::ChooseAttemptRequest { course, assignment, attempt, user, reason: reason.reason };
             let counted = session.call(request).await?.counted.unwrap_or_default();
-            let value = serde_json::json!({ "counted": json::counted(Some(&counted)) });
+            let value = json!({ "counted": json::counted(Some(&counted)) });
             session.show(value, || submission::explain_counted_attempt(&counted, "the student"))
         }
         SubmissionCommand::Read { assignment, user, attempt, file, pages } => {
@@ -51,7 +56,8 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
         }
         SubmissionCommand::Diff { assignment, user, from, to } => {
             let base = from.map_or(Base::Before(0), Base::Attempt);
-            let diff = diff::load(&assignment, &user, base, to.unwrap_or(0), session).await?;
+            let diff =
+                Changes { work_ref: WorkRef { hw: assignment, user }, base, to: to.unwrap_or(0) }.run(session).await?;
             session.show(diff.to_json(), || diff.describe())
         }
         SubmissionCommand::Fetch { assignment, user: Some(user), into, git, .. } => {
@@ -62,47 +68,32 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             transfer::save_files(&found.files, &into, session).await
         }
         SubmissionCommand::Fetch { assignment, user: None, into, nbgrader, git, section } => {
-            offline::fetch_all(&assignment, &into, &nbgrader, git, &SectionArg { section }, session).await
+            let download = Download {
+                force: into.force.force,
+                nbgrader: nbgrader.nbgrader,
+                with_history: git,
+                section,
+                ..Download::new(assignment, into.dir.clone())
+            };
+            let Downloaded { students, files, warnings } = download.apply(session).await?;
+            for warning in warnings {
+                output::note(&warning);
+            }
+            session.show(json!({"students": students, "files": mirror_dir::to_json(&into.dir, &files)}), || {
+                let students = text::count(students, "student has", "students have");
+                format!("{students} submitted.\n{}", mirror_dir::describe(&into.dir, &files))
+            })
         }
     }
 }
 
-/// Returns the number of the attempt that counts for a student, or 0 if nothing was submitted. Also returns the
-/// student's current grade, even if the grade is hidden.
-///
-/// The caller sets the new grade on the returned attempt, even if the student submits again in the meantime.
-pub async fn current_attempt_and_grade(
-    assignment: &AssignmentRef,
-    user: &str,
-    session: &Session,
-) -> Result<(u32, Option<v1::Grade>)> {
-    match submission::get(assignment, user, 0, session).await {
-        Ok(submission) => Ok((submission.attempt, submission.grade)),
-        // There may be a grade without a submission.
-        Err(error) if error.is_refused_for("NOT_FOUND") => {
-            Ok((0, rubrics::command::marking(assignment, user, 0, session).await?.grade))
-        }
-        Err(error) => Err(error),
-    }
-}
-
-/// Returns a submission summary for every student, or only for those who need a grade if `needs_grading` is set.
-pub async fn summaries(
+pub async fn list(
     assignment: &AssignmentRef,
     needs_grading: bool,
+    section: &SectionArg,
     session: &Session,
-) -> Result<Vec<v1::SubmissionSummary>> {
-    pages::all(session, |page_token| v1::ListSubmissionsRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        needs_grading,
-        page_token,
-        ..Default::default()
-    })
-    .await
-}
-
-async fn list(assignment: &AssignmentRef, needs_grading: bool, section: &SectionArg, session: &Session) -> Result<()> {
+) -> Result<()> {
+    section.require_names(assignment, session).await?;
     let rows = summaries(assignment, needs_grading, session).await?;
     let rows = section.filter(&assignment.course, rows, session).await?;
     let value = json::list("submissions", rows.iter().map(json::submission_summary).collect());
@@ -145,12 +136,8 @@ pub async fn next(session: &Session) -> Result<()> {
     let mut to_post = Vec::new();
     let staff = [v1::EnrollmentType::Ta as u32, v1::EnrollmentType::Instructor as u32];
     for course in home.courses.iter().filter(|course| course.needs_grading > 0 || staff.contains(&course.my_type)) {
-        let assignments = pages::all(session, |page_token| v1::ListAssignmentsRequest {
-            course: course.slug.clone(),
-            page_token,
-            ..Default::default()
-        })
-        .await?;
+        let assignments =
+            session.list(v1::ListAssignmentsRequest { course: course.slug.clone(), ..Default::default() }).await?;
         if course.state() != v1::CourseState::Completed && !course.done {
             to_post.extend(assignments.iter().filter(|it| grades_to_post(it) > 0).cloned());
         }
@@ -171,6 +158,42 @@ pub async fn next(session: &Session) -> Result<()> {
     for assignment in to_post.iter().filter(|_| !session.is_json()) {
         let grades = text::count(grades_to_post(assignment), "grade", "grades");
         output::note(&format!("{grades} to post: grade post {}/{}", assignment.course_slug, assignment.slug));
+    }
+    Ok(())
+}
+
+async fn create(args: StaffSubmissionArgs, session: &Session) -> Result<()> {
+    let zone = dates::zone(&course::get(&CourseArg::new(&args.assignment.course), session).await?.time_zone)?;
+    let parse_past = |at: &str| lectern_text::dates::parse_past(at, &zone, text::now_ms(), false);
+    let submitted_at_ms = args.at.as_deref().map(parse_past).transpose().map_err(Error::usage)?;
+    let text = args.text.as_deref().map(input::text_or_stdin).transpose()?.unwrap_or_default();
+    let (files, directory) = match &*args.paths {
+        [] => (None, false),
+        paths => folder::collect(paths, &args.folder, session).map(|(files, directory)| (Some(files), directory))?,
+    };
+    let AssignmentRef { course, assignment } = args.assignment.clone();
+    let request = v1::SubmitForStudentRequest {
+        course,
+        assignment,
+        user: args.user,
+        text,
+        upload_id: String::new(),
+        directory,
+        submitted_at_ms,
+        reason: args.reason,
+    };
+    let done = submit_files(request, files, session).await?;
+    let value = json!({
+        "student": json::person(done.student.as_ref()), "attempt": done.attempt, "late": done.late,
+        "submitted_at": json::time(Some(done.submitted_at_ms)), "counted": json::counted(done.counted.as_ref()),
+    });
+    session.show(value, || describe_submitted(&done))?;
+    if !is_counted(&done) {
+        let (username, attempt) = (done.student.unwrap_or_default().username, done.attempt);
+        output::note(&format!(
+            "note: To make it count, run: submission choose {} {username} {attempt}",
+            args.assignment
+        ));
     }
     Ok(())
 }

@@ -6,13 +6,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use lectern_cli::coursework::{submission, transfer};
+use lectern_client::Code;
 use lectern_extract::decode;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session};
+use lectern_session::{Error, Query, Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 use similar::TextDiff;
+
+use crate::app::model::WorkRef;
 
 /// The maximum size of a file whose lines are compared.
 const MAX_FILE_BYTES: u64 = 1 << 20;
@@ -57,9 +60,27 @@ pub enum Base {
     Before(u32),
 }
 
-/// Compares the attempt that `base` selects with attempt number `to`. If `to` is 0, uses the attempt that counts
-/// towards the student's grade.
-pub async fn load(assignment: &AssignmentRef, user: &str, base: Base, to: u32, session: &Session) -> Result<Diff> {
+/// The differences between two attempts of a student.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Changes {
+    /// The student and the assignment.
+    pub work_ref: WorkRef,
+    /// The older attempt.
+    pub base: Base,
+    /// The number of the newer attempt, or 0 for the one that counts.
+    pub to: u32,
+}
+
+impl Query for Changes {
+    type Output = Diff;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        load(&self.work_ref.hw, &self.work_ref.user, self.base, self.to, session).await
+    }
+}
+
+async fn load(assignment: &AssignmentRef, user: &str, base: Base, to: u32, session: &Session) -> Result<Diff> {
     let new = submission::get(assignment, user, to, session).await?;
     let old = match base {
         Base::Attempt(attempt) => submission::get(assignment, user, attempt, session).await?,
@@ -99,7 +120,7 @@ async fn attempt_before(
             result => return result,
         }
     }
-    Err(Error::local_file(format!("there is no attempt before attempt {attempt}")))
+    Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("there is no attempt before attempt {attempt}")))
 }
 
 /// Compares the old and the new version of a file. Subtracts the downloaded bytes from `budget`.
@@ -209,7 +230,22 @@ impl Diff {
 
 #[cfg(test)]
 mod tests {
+    use lectern_client::{Client, Dirs, Overrides, Profiles};
+
     use super::*;
+
+    #[tokio::test]
+    async fn first_attempt_has_no_predecessor() {
+        // No request is needed to find that out, so the session never connects.
+        let dir = tempfile::tempdir().unwrap();
+        let profiles = Profiles::new(Dirs { config: dir.path().join("config"), state: dir.path().join("state") });
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let endpoints = vec![listener.local_addr().unwrap().to_string()];
+        let identity = profiles.resolve(&Overrides { endpoints, ..Overrides::default() }).unwrap();
+        let session = Session::new(Client::connect(identity.options()).unwrap(), profiles, identity, false);
+        let error = attempt_before(&AssignmentRef::new("cs101", "hw1"), "ada", 1, &session).await.unwrap_err();
+        assert_eq!((error.reason(), error.exit_code()), ("NOT_FOUND", 1));
+    }
 
     #[test]
     fn diff_ignores_differences_in_line_endings() {

@@ -4,11 +4,11 @@ use lectern_proto::v1::{self, SubmissionType};
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use crate::app::effects::{Change, Made};
+use super::{SubmitForStudent, describe_submitted};
+use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::courses::course::form::zone_of;
-use crate::grading::submissions::for_student::describe;
-use crate::legacy::form::{FieldError, FormScreen};
+use crate::ui::form::{FieldError, FormScreen};
 use crate::ui::labels;
 
 /// Returns true if staff can submit on a student's behalf, which requires an assignment that accepts text or files.
@@ -55,15 +55,9 @@ pub fn form(
             let field = if has_files { "files" } else { "text" };
             return Err(FieldError { field, message: "There is nothing to submit yet.".into() });
         }
-        Ok(if paths.is_empty() { Change::SubmitForStudent(request) } else { Change::SubmitFiles { paths, request } }
-            .into())
+        Ok(Job::change(SubmitForStudent { request, paths }, |done, cx| cx.toast(Tone::Good, describe_submitted(&done))))
     })
     .zone(zone)
-    .note("The closing date and the attempt limit don't apply. The receipt and the audit trail name you.")
-    .on_success(|made, cx| {
-        if let Made::SubmitForStudent(done) = made {
-            cx.toast(Tone::Good, describe(done));
-        }
-    });
+    .note("The closing date and the attempt limit don't apply. The receipt and the audit trail name you.");
     if has_files { screen.file_fields(&["files"]) } else { screen }
 }

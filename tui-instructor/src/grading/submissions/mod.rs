@@ -1,7 +1,90 @@
-//! Listing, reading and comparing students' submissions.
+//! Listing, reading and comparing students' submissions, and submitting for a student.
 
 pub mod args;
 pub mod command;
 pub mod diff;
-pub mod for_student;
 pub mod form;
+#[cfg(test)]
+pub mod tests;
+
+use std::path::PathBuf;
+
+use lectern_cli::coursework::{folder, transfer};
+use lectern_client::LocalFile;
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Query, Result, Session};
+use lectern_text as text;
+
+use crate::rule_change::require_new_server;
+use crate::ui::records::summaries;
+
+/// A summary, for each student, of the attempt that counts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Submissions {
+    /// The assignment.
+    pub hw: AssignmentRef,
+}
+
+impl Query for Submissions {
+    type Output = Vec<v1::SubmissionSummary>;
+    const EVENTS: &[EventKind] =
+        &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Submission];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.hw.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        summaries(&self.hw, false, session).await
+    }
+}
+
+/// Submits work for a student. A directory's ignored files and junk are left out without asking.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SubmitForStudent {
+    /// The request, without the upload.
+    pub request: v1::SubmitForStudentRequest,
+    /// The files, or one directory. Empty if only a text is submitted.
+    pub paths: Vec<PathBuf>,
+}
+
+impl Change for SubmitForStudent {
+    type Output = v1::SubmitForStudentResponse;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let (files, directory) = match &*self.paths {
+            [] => (None, false),
+            [path] if path.is_dir() => (Some(folder::collect_attachments(Some(path), &[])?.0), true),
+            paths => (Some(folder::collect_attachments(None, paths)?.0), false),
+        };
+        submit_files(v1::SubmitForStudentRequest { directory, ..self.request }, files, session).await
+    }
+}
+
+async fn submit_files(
+    mut request: v1::SubmitForStudentRequest,
+    files: Option<Vec<LocalFile>>,
+    session: &Session,
+) -> Result<v1::SubmitForStudentResponse> {
+    require_new_server("submitting for a student", session).await?;
+    if let Some(files) = files {
+        request.upload_id = transfer::upload_named(&request.course, &files, session).await?;
+    }
+    session.call(request).await
+}
+
+/// Returns the confirmation. It mentions if a different attempt still counts towards the grade.
+fn describe_submitted(done: &v1::SubmitForStudentResponse) -> String {
+    let name = done.student.as_ref().map(|student| text::clean(&student.name)).unwrap_or_default();
+    let (at, timeliness) = (text::time(done.submitted_at_ms), if done.late { "late" } else { "on time" });
+    let stored = format!("Submitted attempt {} for {name}, dated {at} ({timeliness}).", done.attempt);
+    match done.counted.filter(|_| !is_counted(done)) {
+        Some(counted) => format!("{stored} Attempt {} still counts.", counted.attempt),
+        None => stored,
+    }
+}
+
+fn is_counted(done: &v1::SubmitForStudentResponse) -> bool {
+    done.counted.is_none_or(|counted| counted.attempt == done.attempt)
+}

@@ -6,18 +6,20 @@ use lectern_cli::json;
 use lectern_grading::contract;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, output};
+use lectern_session::{Change as _, Query as _, Result, Session, output};
 use lectern_text::table::{cut, keep, spare};
 use lectern_text::{self as text, format};
 use serde_json::{Value, json};
 
-use crate::results::final_grades::{Report, Student};
-use crate::results::{final_grades, gradebook, policy};
-use crate::rule_change::require_new_server;
+use super::{FinalGrades, PostAll, Report, SetFinalGrade, Student, Total};
+use crate::results::policy;
+
+// MOVED
+pub use crate::ui::records::wait_for_recalculation as wait;
 
 /// Shows each student's final grade, and warns about anything unfinished, such as unposted grades or open extensions.
 pub async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
-    let mut report = final_grades::fetch(&course.to_string(), session).await?;
+    let mut report = FinalGrades { course: course.to_string() }.run(session).await?;
     report.students = section.filter(&course.to_string(), std::mem::take(&mut report.students), session).await?;
     let warnings = report.warnings.iter().map(|it| json!({"kind": it.kind, "message": it.message}));
     let value = json!({
@@ -59,19 +61,9 @@ fn describe_warnings(report: &Report, course: &CourseArg) -> Option<String> {
     })
 }
 
-/// Waits until the course's grades are up to date.
-pub async fn wait(course: &CourseArg, session: &Session) -> Result<()> {
-    let on_wait = || {
-        if !session.is_json() {
-            output::note("Waiting for grades to be recalculated.");
-        }
-    };
-    final_grades::wait_for_recalculation(&course.to_string(), session, on_wait).await
-}
-
 /// Warns on standard error if the course's grades aren't final yet, for example because some are unposted.
 pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
-    let report = final_grades::fetch(&course.to_string(), session).await?;
+    let report = FinalGrades { course: course.to_string() }.run(session).await?;
     if let Some(warnings) = describe_warnings(&report, course) {
         output::note(&format!("{warnings}\nTo see each student's grade: gradebook final {course}"));
     }
@@ -80,7 +72,7 @@ pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
 
 /// Posts the hidden grades of all of a course's assignments.
 pub async fn post_all(course: &str, session: &Session) -> Result<()> {
-    let posted = final_grades::post_all(course, session).await?;
+    let posted = PostAll { course: course.into() }.apply(session).await?;
     session.show(json!({"changed": posted.changed, "skipped": posted.skipped}), || posted.describe())
 }
 
@@ -103,17 +95,11 @@ pub fn parse_grade(typed: &str, is_label: bool) -> std::result::Result<v1::SetFi
 /// Sets or removes a student's final grade. Reads the gradebook first, because the request must include the grade's
 /// current revision.
 pub async fn set(course: &CourseArg, request: v1::SetFinalGradeRequest, session: &Session) -> Result<()> {
-    if !request.label.is_empty() || !request.levels.is_empty() {
-        require_new_server("a final grade other than a percentage", session).await?;
-    }
-    let (book, user) = (gradebook::command::fetch_all(course, session).await?, request.user.clone());
-    let is_student = |row: &&v1::GradebookRow| {
-        row.student.as_ref().is_some_and(|it| it.user_id == user || it.username.eq_ignore_ascii_case(&user))
-    };
-    let before = book.rows.iter().find(is_student).and_then(|row| row.total.clone()).unwrap_or_default();
-    let request =
-        v1::SetFinalGradeRequest { course: course.to_string(), base_revision: before.override_revision, ..request };
-    let total = session.call(request).await?.total.unwrap_or_default();
+    let user = request.user.clone();
+    let before = Total { course: course.to_string(), user: user.clone(), page_token: None }.run(session).await?;
+    let base_revision = before.unwrap_or_default().override_revision;
+    let request = v1::SetFinalGradeRequest { course: course.to_string(), base_revision, ..request };
+    let total = SetFinalGrade(request).apply(session).await?;
     session.show(json!({ "total": json::total(Some(&total)) }), || {
         let grade = final_grade(&total);
         if contract::is_set_by_hand(&total) {

@@ -1,210 +1,140 @@
-//! Builds the end-of-term report. It lists each student's final grade for the registrar, and warns about anything
-//! unfinished, such as ungraded work.
-//!
-//! The report is built from the same gradebook rows as the file exported for the registrar, so the two can't disagree.
-//! The final grades screen and subcommand, the exports and `course complete` all take their warnings from this report.
+//! The end of term: final grades, the warnings about unfinished work, and the registrar's file.
 
+pub mod command;
+pub mod form;
 pub mod keys;
+pub mod registrar_file;
+mod report;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
 mod warnings;
 
-use std::time::Duration;
-
-use lectern_cli::courses::section::{InSection, Section};
-use lectern_grading::contract;
-use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, pages};
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
 
-use crate::results::gradebook;
-pub use warnings::{Warning, uncounted_slugs};
+use crate::grading::grades;
+use crate::results::policy::Policy;
+use crate::rule_change::require_new_server;
+use crate::ui::records::{self, GradebookPage};
+use report::hidden_grades;
+pub use report::{Report, Sources, Student};
+pub use warnings::uncounted_slugs;
 
-/// The maximum number of grades that the server posts (makes visible to students) in one request.
+/// The maximum number of grades that the server posts in one request.
 const MAX_POSTED: u32 = 20_000;
-/// How often to ask whether a recalculation has finished.
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// A course's final grades and unfinished work.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Report {
-    /// The students, sorted by username.
-    pub students: Vec<Student>,
-    /// Warnings about anything unfinished, such as ungraded work or open extensions.
-    pub warnings: Vec<Warning>,
-    /// The number of grades that students can't see yet.
-    pub hidden: u32,
+/// Each student's final grade in a course, and the unfinished work.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FinalGrades {
+    /// The course's slug.
+    pub course: String,
 }
 
-/// One student's final grade.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Student {
-    /// The student's account.
-    pub person: v1::PersonRef,
-    /// The registrar's id for the student. Empty if the account has none.
-    pub sis_user_id: String,
-    /// The current and final grade.
-    pub total: v1::CourseTotal,
-    /// Why the final grade may still change or differ from the current one, such as `hw3 to grade`.
-    pub notes: Vec<String>,
-}
+impl Query for FinalGrades {
+    type Output = Report;
+    const EVENTS: &[EventKind] =
+        &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
 
-impl InSection for Student {
-    fn is_in(&self, section: &Section) -> bool {
-        section.contains(Some(&self.person))
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let course = &self.course;
+        let book = records::gradebook(course, session).await?;
+        let assignments = list_assignments(course, session).await?;
+        let policy = Policy::of(course).run(session).await?.policy;
+        let home = session.call(v1::GetHomeRequest {}).await?;
+        let home = home.courses.iter().find(|it| it.slug == *course || it.course_id == *course);
+        let request = v1::ListTimeRequestsRequest { course: course.clone(), pending_only: true, ..Default::default() };
+        // Servers before version 0.3 don't support extension requests and fail this call, so count an error as 0.
+        let time_requests = session.list(request).await.map_or(0, |requests| requests.len());
+        Ok(Sources { book: &book, assignments: &assignments, policy: policy.as_ref(), home, time_requests }.report())
     }
 }
 
-/// The state of one student's work on one assignment, if it needs attention.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Unfinished {
-    ToGrade,
-    /// The work has no submission and no grade, but the gradebook doesn't flag it as missing. An example is a paper
-    /// exam that the student didn't take.
-    NoGrade,
-    Hidden,
-    NotDue,
-    Missing,
+/// A student's course total, or `None` if they aren't in the gradebook.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Total {
+    /// The course's slug.
+    pub course: String,
+    /// The student's username or id.
+    pub user: String,
+    /// The token of the student's gradebook page, if it is known. It saves reading the other pages.
+    pub page_token: Option<String>,
 }
 
-/// The data that a report is built from.
-pub struct Sources<'a> {
-    /// The whole gradebook.
-    pub book: &'a v1::GetGradebookResponse,
-    /// All of the course's assignments. The report uses their grade counts for anonymously graded and unpublished
-    /// assignments, whose grades the gradebook leaves out.
-    pub assignments: &'a [v1::Assignment],
-    /// The grading policy, whose formulas may name unpublished assignments.
-    pub policy: Option<&'a v1::GradingPolicy>,
-    /// The course's entry on the home screen. It provides the numbers of pending regrade and late-work requests.
-    pub home: Option<&'a v1::HomeCourse>,
-    /// The number of undecided requests for an extension.
-    pub time_requests: usize,
-}
+impl Query for Total {
+    type Output = Option<v1::CourseTotal>;
+    const EVENTS: &[EventKind] = &[EventKind::Grade, EventKind::Grading];
 
-impl Sources<'_> {
-    /// Builds the report.
-    pub fn report(&self) -> Report {
-        let mut students: Vec<Student> = self.book.rows.iter().map(|row| self.student(row)).collect();
-        students.sort_by(|a, b| a.person.username.cmp(&b.person.username));
-        Report { students, warnings: warnings::all(self), hidden: self.assignments.iter().map(hidden_grades).sum() }
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
     }
 
-    fn student(&self, row: &v1::GradebookRow) -> Student {
-        let total = row.total.clone().unwrap_or_default();
-        let mut notes = Vec::new();
-        if contract::is_set_by_hand(&total) {
-            notes.push("set by hand".to_owned());
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let book = match self.page_token.clone() {
+            Some(token) => GradebookPage { course: self.course.clone(), token }.run(session).await?,
+            None => records::gradebook(&self.course, session).await?,
+        };
+        let is_student = |it: &v1::PersonRef| it.user_id == self.user || it.username.eq_ignore_ascii_case(&self.user);
+        Ok(book.rows.into_iter().find(|row| row.student.as_ref().is_some_and(is_student)).and_then(|row| row.total))
+    }
+}
+
+/// Sets or removes a student's final grade.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SetFinalGrade(pub v1::SetFinalGradeRequest);
+
+impl Change for SetFinalGrade {
+    type Output = v1::CourseTotal;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        if !self.0.label.is_empty() || !self.0.levels.is_empty() {
+            require_new_server("a final grade other than a percentage", session).await?;
         }
-        if !total.unmet_excuses.is_empty() {
-            notes.push(format!("excused from {} at a cost", total.unmet_excuses.join(" and ")));
-        }
-        if !row.correction.is_empty() {
-            notes.push(format!("corrected from {}", text::clean(&row.correction)));
-        }
-        for extension in &row.open_extensions {
-            notes.push(format!("extension for {}", self.describe_extension(extension)));
-        }
-        for (kind, label) in [
-            (Unfinished::ToGrade, "to grade"),
-            (Unfinished::NoGrade, "without a grade"),
-            (Unfinished::Hidden, "hidden"),
-            (Unfinished::Missing, "missing"),
-            (Unfinished::NotDue, "not due yet"),
-        ] {
-            let columns = self.book.columns.iter().enumerate();
-            let columns = columns.filter(|(index, _)| self.unfinished(row, *index) == Some(kind));
-            let slugs: Vec<&str> = columns.map(|(_, column)| &*column.slug).collect();
-            match slugs.len() {
-                0 => {}
-                1 | 2 => notes.push(format!("{} {label}", slugs.join(" and "))),
-                count => notes.push(format!("{count} {label}")),
+        Ok(session.call(self.0).await?.total.unwrap_or_default())
+    }
+}
+
+/// Posts the hidden grades of all published assignments. Applying it again after a failure posts the rest.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PostAll {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Change for PostAll {
+    type Output = Posted;
+
+    async fn apply(self, session: &Session) -> Result<Posted> {
+        let mut posted = Posted::default();
+        for assignment in list_assignments(&self.course, session).await?.into_iter().filter(|it| hidden_grades(it) > 0)
+        {
+            // Skip assignments that are still being graded anonymously. Posting would reveal the students' names, which
+            // can't be undone.
+            let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
+            if is_anonymous && assignment.counts.is_some_and(|counts| counts.needs_grading > 0 && counts.posted == 0) {
+                posted.skipped.push(assignment.slug);
+                continue;
+            }
+            let request = grades::post(&AssignmentRef::new(&self.course, &assignment.slug), Vec::new(), false);
+            loop {
+                let changed = session.call(request.clone()).await?.changed;
+                posted.changed += changed;
+                if changed < MAX_POSTED {
+                    break;
+                }
             }
         }
-        if row.sis_user_id.is_empty() {
-            notes.push("no SIS id".into());
-        }
-        Student { person: row.student.clone().unwrap_or_default(), sis_user_id: row.sis_user_id.clone(), total, notes }
-    }
-
-    /// Returns why the student's work in gradebook column `index` needs attention, if it does. Returns `None` for
-    /// excused or anonymously graded work, and for unsubmitted work with an open extension.
-    fn unfinished(&self, row: &v1::GradebookRow, index: usize) -> Option<Unfinished> {
-        let (cell, column) = (row.cells.get(index)?, self.book.columns.get(index)?);
-        let is_here = |column: u32| column as usize == index;
-        let is_bonus = |group: &v1::AssignmentGroup| {
-            group.group_id == column.group_id && group.settings.as_ref().is_some_and(|settings| settings.bonus)
-        };
-        match cell.score {
-            _ if cell.excused || cell.hidden => None,
-            _ if cell.needs_grading => Some(Unfinished::ToGrade),
-            Some(_) => (!cell.posted).then_some(Unfinished::Hidden),
-            // Work without a score counts as 0. That is harmless if the final grade was set by hand, or if the
-            // assignment is worth no points or only bonus points.
-            None if row.total.as_ref().is_some_and(contract::is_set_by_hand) => None,
-            None if column.points_possible == 0 || self.book.groups.iter().any(is_bonus) => None,
-            None if row.open_extensions.iter().any(|extension| is_here(extension.column)) => None,
-            None if row.not_due.iter().copied().any(is_here) => Some(Unfinished::NotDue),
-            None if cell.missing => Some(Unfinished::Missing),
-            None => Some(Unfinished::NoGrade),
-        }
-    }
-
-    /// Describes an extension, such as `hw3 until 2026-12-01 23:59 CET`.
-    fn describe_extension(&self, extension: &v1::OpenExtension) -> String {
-        let slug = self.book.columns.get(extension.column as usize).map_or("", |column| &*column.slug);
-        match extension.until_ms {
-            Some(until_ms) => format!("{slug} until {}", text::time(until_ms)),
-            None => format!("{slug} without a date"),
-        }
+        Ok(posted)
     }
 }
 
-impl Report {
-    /// Joins the warnings with `separator`. Returns `None` if nothing is unfinished.
-    pub fn summary(&self, separator: &str) -> Option<String> {
-        let sentences: Vec<&str> = self.warnings.iter().map(|warning| &*warning.message).collect();
-        (!sentences.is_empty()).then(|| sentences.join(separator))
-    }
-}
-
-/// Returns how many of an assignment's grades aren't posted yet, or 0 if the assignment is unpublished.
-fn hidden_grades(assignment: &v1::Assignment) -> u32 {
-    let is_published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
-    assignment.counts.filter(|_| is_published).map_or(0, |counts| counts.graded.saturating_sub(counts.posted))
-}
-
-/// Fetches a course's report.
-pub async fn fetch(course: &str, session: &Session) -> Result<Report> {
-    let book = gradebook::command::fetch_all(&CourseArg::new(course), session).await?;
-    let assignments = list_assignments(course, session).await?;
-    let policy = session.call(v1::GetGradingPolicyRequest { course: course.into() }).await?.policy;
-    let home = session.call(v1::GetHomeRequest {}).await?;
-    let home = home.courses.iter().find(|it| it.slug == course || it.course_id == course);
-    let request = |page_token| v1::ListTimeRequestsRequest {
-        course: course.into(),
-        pending_only: true,
-        page_token,
-        ..Default::default()
-    };
-    // Servers before version 0.3 don't support extension requests and fail this call, so count an error as 0.
-    let time_requests = pages::all(session, request).await.map_or(0, |requests| requests.len());
-    Ok(Sources { book: &book, assignments: &assignments, policy: policy.as_ref(), home, time_requests }.report())
-}
-
-/// Waits until the server has applied all rule changes to the course's grades. Calls `on_wait` once if it has to wait.
-pub async fn wait_for_recalculation(course: &str, session: &Session, on_wait: impl FnOnce()) -> Result<()> {
-    let request = v1::GetGradebookRequest { course: course.into(), page_size: 1, ..Default::default() };
-    let mut on_wait = Some(on_wait);
-    while session.call(request.clone()).await?.recalculating {
-        if let Some(on_wait) = on_wait.take() {
-            on_wait();
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
-    }
-    Ok(())
-}
-
-/// The result of [`post_all`].
+/// The result of [`PostAll`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Posted {
     /// The number of grades that were posted.
@@ -224,38 +154,6 @@ impl Posted {
     }
 }
 
-/// Posts the hidden grades of all published assignments. Running it again after a failure posts the rest.
-pub async fn post_all(course: &str, session: &Session) -> Result<Posted> {
-    let mut posted = Posted::default();
-    for assignment in list_assignments(course, session).await?.into_iter().filter(|it| hidden_grades(it) > 0) {
-        // Skip assignments that are still being graded anonymously. Posting would reveal the students' names, which
-        // can't be undone.
-        let is_anonymous = assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading);
-        if is_anonymous && assignment.counts.is_some_and(|counts| counts.needs_grading > 0 && counts.posted == 0) {
-            posted.skipped.push(assignment.slug);
-            continue;
-        }
-        let request =
-            v1::PostGradesRequest { course: course.into(), assignment: assignment.slug, ..Default::default() };
-        loop {
-            let changed = session.call(request.clone()).await?.changed;
-            posted.changed += changed;
-            if changed < MAX_POSTED {
-                break;
-            }
-        }
-    }
-    Ok(posted)
-}
-
 async fn list_assignments(course: &str, session: &Session) -> Result<Vec<v1::Assignment>> {
-    let request = |page_token| v1::ListAssignmentsRequest { course: course.into(), page_token, ..Default::default() };
-    pages::all(session, request).await
+    session.list(v1::ListAssignmentsRequest { course: course.into(), ..Default::default() }).await
 }
-
-pub mod command;
-pub mod form;
-pub mod registrar_file;
-pub mod screen;
-#[cfg(test)]
-mod tests;

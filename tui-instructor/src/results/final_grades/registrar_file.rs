@@ -1,18 +1,79 @@
 //! Completes the registrar's file of final grades for students whose accounts have no SIS id. The ids come from a list,
 //! and go only into the file, since only an administrator may change an account.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lectern_grading::{Percent, contract};
-use lectern_proto::v1;
-use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, pages};
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Error, Query, Result, Session};
 use lectern_sis::{Person, read_people};
 use lectern_text as text;
 
-use crate::grading::offline::escape_cell;
+use super::FinalGrades;
+use crate::people::roster::Roster;
 use crate::people::roster::registrar::{bad_file, read_file};
-use crate::results::gradebook;
+use crate::ui::import::Preview;
+use crate::ui::private_files::SaveFile;
+use crate::ui::records;
+use crate::ui::table_file::{Export, escape_cell};
+
+/// The registrar's file without the students who have no SIS id, and a warning of unfinished work.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Exported {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Exported {
+    type Output = (v1::GetFinalGradesResponse, Option<String>);
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        records::wait_for_recalculation(&self.course, session).await?;
+        let exported = export(&self.course, true, session).await?;
+        Ok((exported, FinalGrades { course: self.course.clone() }.run(session).await?.summary(" ")))
+    }
+}
+
+/// A preview of the registrar's file, which says what happens to each student without a SIS id.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Completed {
+    /// The course's slug.
+    pub course: String,
+    /// The registrar's list with the missing ids.
+    pub list: Option<PathBuf>,
+    /// Whether to leave out students who still have no id.
+    pub without_others: bool,
+    /// The file to create.
+    pub path: PathBuf,
+}
+
+impl Query for Completed {
+    type Output = Preview<SaveFile>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let file = build(&self.course, self.list.as_deref(), self.without_others, session).await?;
+        let change = SaveFile { path: self.path.clone(), bytes: Export::FinalGrades.encode(&file.csv, &self.path)? };
+        let row = |(subject, id): (String, Option<String>)| {
+            let (action, message) = match id {
+                Some(id) => (v1::ImportAction::Create, format!("is in the file as {id}")),
+                None => (v1::ImportAction::Unspecified, "has no id".into()),
+            };
+            v1::ImportRow { action: action.into(), subject, message, line: 0 }
+        };
+        Ok(Preview {
+            change,
+            rows: file.others.into_iter().map(row).collect(),
+            counts: vec![(file.students, "students in the file")],
+        })
+    }
+}
+
+/// Fetches the server's file. Fails if a student has no SIS id, unless `without_others` is set.
+pub async fn export(course: &str, without_others: bool, session: &Session) -> Result<v1::GetFinalGradesResponse> {
+    session.call(v1::GetFinalGradesRequest { course: course.into(), without_others }).await
+}
 
 /// The file, and what happened to each student without a SIS id.
 pub struct RegistrarFile {
@@ -34,10 +95,9 @@ pub async fn build(
         Some(path) => read_people(&[read_file(path)?]).map_err(bad_file)?.people,
         None => Vec::new(),
     };
-    let exported = session.call(v1::GetFinalGradesRequest { course: course.into(), without_others: true }).await?;
-    let book = gradebook::command::fetch_all(&CourseArg::new(course), session).await?;
-    let request = |page_token| v1::ListEnrollmentsRequest { course: course.into(), page_token, ..Default::default() };
-    let members = pages::all(session, request).await?;
+    let exported = export(course, true, session).await?;
+    let book = records::gradebook(course, session).await?;
+    let members = Roster::of(course).run(session).await?;
     let mut file = RegistrarFile { csv: exported.csv, students: exported.students, others: Vec::new() };
     file.add_others(&book.rows, &members, &people)?;
     let missing: Vec<&str> = file.others.iter().filter(|(_, id)| id.is_none()).map(|(name, _)| &**name).collect();

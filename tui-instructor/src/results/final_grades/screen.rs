@@ -1,35 +1,31 @@
 //! The final grades screen: the grade that the registrar will get for each student, and the unfinished work.
 
-use lectern_cli::courses::section::InSection;
 use lectern_cli::grading::course_grade::{current_grade, final_grade};
-use lectern_client::WatchItem;
-use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::widgets::Part;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use lectern_tui_kit::{files, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::form;
 use super::keys::{EXPORT_FINAL_GRADES, FINAL_GRADES_SCOPE, POST_ALL, SET_FINAL_GRADE, WARNINGS};
-use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, Read};
+use super::registrar_file::{Completed, Exported};
+use super::{FinalGrades, PostAll, form};
+use crate::app::Job;
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
-use crate::legacy::form::{FieldError, FormAction, FormScreen};
-use crate::legacy::import::one_path;
-use crate::legacy::section_filter::SectionFilter;
 use crate::results::final_grades::{Report, Student};
 use crate::ui::detail::DetailScreen;
-use crate::ui::keys::SECTION_FILTER;
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::import::{one_path, preview};
 use crate::ui::names;
+use crate::ui::private_files::save_as;
+use crate::ui::section_filter::SectionFilter;
 use crate::ui::table_file::Export;
 
 const UNFINISHED: &str = "Some grades are not final yet. Press T in the gradebook to see why.";
@@ -37,10 +33,10 @@ const UNFINISHED: &str = "Some grades are not final yet. Press T in the gradeboo
 /// Lists a course's final grades below the warnings about unfinished work.
 pub struct FinalGradesScreen {
     course: String,
-    list: List<Student, Report>,
-    posting: ConfirmedChange<Change>,
-    exporting: Option<RequestId>,
-    section: SectionFilter,
+    list: LiveTable<FinalGrades, Student>,
+    posting: Ticket<()>,
+    exporting: Ticket<()>,
+    section: SectionFilter<Student>,
 }
 
 impl FinalGradesScreen {
@@ -48,22 +44,23 @@ impl FinalGradesScreen {
     pub fn new(course: &str) -> Self {
         let key = |student: &Student| student.person.username.clone();
         let table = Table::new(columns(), key, "This course has no students yet.");
-        let list = List::with_rows(table, "the final grades", |report: &Report| {
-            let mut students = report.students.clone();
-            names::disambiguate(students.iter_mut().map(|student| &mut student.person));
-            students
-        });
+        let list = LiveTable::with_rows(
+            FinalGrades { course: course.into() },
+            table,
+            "the final grades",
+            |report: &Report| {
+                let mut students = report.students.clone();
+                names::disambiguate(students.iter_mut().map(|student| &mut student.person));
+                students
+            },
+        );
         Self {
             course: course.to_owned(),
             list,
-            posting: ConfirmedChange::default(),
-            section: SectionFilter::default(),
-            exporting: None,
+            posting: Ticket::default(),
+            section: SectionFilter::new(course),
+            exporting: Ticket::default(),
         }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::EndOfTerm(self.course.clone())));
     }
 
     fn hidden_grades(&self) -> u32 {
@@ -71,23 +68,21 @@ impl FinalGradesScreen {
     }
 }
 
-/// Opens a form for saving the exported final grades to a file. Shows the error instead if the export failed.
-pub fn save(course: &str, result: Result<(v1::GetFinalGradesResponse, Option<String>), Failure>, cx: &mut Cx<'_>) {
-    match result {
+/// Fetches the registrar's file, and opens the form for saving it.
+pub fn export(course: &str, cx: &mut Cx<'_>) -> Ticket<()> {
+    let course = course.to_owned();
+    cx.fetch_then(Exported { course: course.clone() }, move |result, cx| match result {
         Ok((exported, warning)) if exported.others > 0 => {
-            cx.push(missing_ids_form(course, exported.others).warning(warning.map(|_| UNFINISHED.into())));
+            cx.push(missing_ids_form(&course, exported.others).warning(warning.map(|_| UNFINISHED.into())));
         }
         Ok((exported, warning)) => {
             let name = format!("final-{course}.csv");
-            cx.push(
-                crate::legacy::form::save_as("Save the final grades", &name, Export::FinalGrades, exported.csv)
-                    .warning(warning),
-            );
+            cx.push(save_as("Save the final grades", &name, Export::FinalGrades, exported.csv, warning));
         }
         Err(failure) if failure.transient => cx.toast(Tone::Bad, failure.sentence()),
         // A refusal lists students, and ends with what to do. A toast would cut that off.
         Err(failure) => cx.push(DetailScreen::new("No file for the registrar yet", Vec::new(), failure.sentence())),
-    }
+    })
 }
 
 /// Builds the form that exports the final grades although `missing` students have no SIS id.
@@ -107,7 +102,7 @@ fn missing_ids_form(course: &str, missing: u32) -> FormScreen {
         if list.is_none() && !without_others {
             return Err(FieldError { field: "list", message: "Name a list, or leave the students out.".into() });
         }
-        Ok(FormAction::Preview(ImportFiles::Registrar { course: course.clone(), list, without_others, path }))
+        Ok(preview(Completed { course: course.clone(), list, without_others, path }))
     })
     .file_fields(&["list"])
     .note(format!(
@@ -127,20 +122,24 @@ impl Screen<Instructor> for FinalGradesScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            POST_ALL if self.posting.is_under_way() => Some("The grades are being posted.".into()),
+            POST_ALL if self.posting.is_running() => Some("The grades are being posted.".into()),
             POST_ALL if self.hidden_grades() == 0 => Some("No grades are hidden.".into()),
             OPEN | SET_FINAL_GRADE if self.list.selected().is_none() => Some("No student is selected.".into()),
-            EXPORT_FINAL_GRADES if self.exporting.is_some() => Some("The export is being fetched.".into()),
+            EXPORT_FINAL_GRADES if self.exporting.is_running() => Some("The export is being fetched.".into()),
             _ => None,
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.list]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_>) {
+        self.list.live().reload();
+    }
+
+    fn saved(&mut self) {
+        self.list.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
@@ -151,29 +150,24 @@ impl Screen<Instructor> for FinalGradesScreen {
                     consequence: "Students see them at once.".into(),
                     yes: "post all".into(),
                 };
-                self.posting.ask(question, Change::PostAll(self.course.clone()), cx);
+                let post = Job::change(PostAll { course: self.course.clone() }, |posted, cx| {
+                    cx.toast(if posted.skipped.is_empty() { Tone::Good } else { Tone::Bad }, posted.describe());
+                });
+                self.posting = cx.start(post.confirm(question));
             }
             OPEN | SET_FINAL_GRADE => {
                 if let Some(student) = self.list.selected() {
-                    let reload = Read::EndOfTerm(self.course.clone());
-                    cx.push(form::form(&self.course, student.person.clone(), &student.total, reload));
+                    cx.push(form::form(&self.course, student.person.clone(), &student.total, None));
                 }
             }
-            EXPORT_FINAL_GRADES => {
-                self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone()))));
-            }
+            EXPORT_FINAL_GRADES => self.exporting = export(&self.course, cx),
             WARNINGS => {
                 if let Some(report) = self.list.value() {
                     let body = report.summary("\n\n").unwrap_or_else(|| "Nothing is unfinished.".into());
                     cx.push(DetailScreen::new("Warnings", Vec::new(), body));
                 }
             }
-            SECTION_FILTER => {
-                self.section.select_next(&self.course, cx);
-                self.list.restrict(self.section.restriction(InSection::is_in));
-            }
-            REFRESH => self.load(cx),
-            _ => return self.list.act(action),
+            _ => return self.section.act(action, self.list.table_mut(), cx) || self.list.act(action),
         }
         true
     }
@@ -186,40 +180,8 @@ impl Screen<Instructor> for FinalGradesScreen {
         Some(&mut self.list)
     }
 
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        self.posting.confirmed(request, cx);
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        if self.section.receive(request, &message, cx) {
-            return self.list.restrict(self.section.restriction(InSection::is_in));
-        }
-        match message {
-            Message::EndOfTerm(result) => {
-                self.list.finish(request, result);
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Changed(result) => {
-                if let Some(Made::PostAll(posted)) = self.posting.finish(request, result, cx).map(|made| *made) {
-                    cx.toast(if posted.skipped.is_empty() { Tone::Good } else { Tone::Bad }, posted.describe());
-                    self.load(cx);
-                }
-            }
-            Message::FinalGrades(result) if self.exporting == Some(request) => {
-                self.exporting = None;
-                save(&self.course, result, cx);
-            }
-            _ => {}
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
-        if concerns(change, cx.model.course_id(&self.course), &[Assignment, Enrollment, Grade, Grading, Submission]) {
-            self.load(cx);
-        }
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        self.section.answered(self.list.table_mut(), cx);
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

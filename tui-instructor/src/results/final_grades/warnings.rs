@@ -5,7 +5,7 @@ use lectern_grading::{contract, formula};
 use lectern_proto::v1;
 use lectern_text as text;
 
-use super::{Sources, Unfinished, hidden_grades};
+use super::report::{Sources, Unfinished, hidden_grades};
 
 /// The maximum number of students or assignments that a warning lists by name. For the rest, it only gives a count.
 const MAX_NAMED: usize = 8;

@@ -1,40 +1,40 @@
 //! The screen that shows which students may take an assignment that has a prerequisite.
 
-use lectern_cli::courses::section::{InSection, Section};
 use lectern_cli::grading::course_grade;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::course_grade::CourseGradeScreen;
+use super::is_admitted;
 use super::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
-use crate::app::effects::{Effect, Message, Read};
 use crate::app::model::AssignmentRef;
-use crate::app::program::Cx;
+use crate::app::{Cx, Instructor, Rows};
 use crate::deadlines::extensions::screen::Overrides;
-use crate::legacy::listing::{Listing, Rows, screen_of};
+use crate::legacy::listing::screen_of;
 use crate::ui::labels;
+use crate::ui::section_filter::SectionFilter;
 
 /// Lists all students, and whether each may take the assignment.
 pub struct Admissions {
-    /// The assignment.
-    pub hw: AssignmentRef,
+    hw: AssignmentRef,
+    section: SectionFilter<v1::StudentAdmission>,
 }
 
-fn is_admitted(row: &v1::StudentAdmission) -> bool {
-    row.admission.as_ref().is_some_and(|admission| admission.admitted)
+impl Admissions {
+    /// Creates the list for an assignment.
+    pub fn new(hw: AssignmentRef) -> Self {
+        Self { section: SectionFilter::new(&hw.course), hw }
+    }
 }
 
-impl Listing for Admissions {
+impl Listing<Instructor> for Admissions {
     type Row = v1::StudentAdmission;
-    type Value = Vec<v1::StudentAdmission>;
+    type Query = super::Admissions;
 
-    const EVENTS: &'static [v1::EventKind] =
-        &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Grading];
-    const IS_IN_SECTION: fn(&Self::Row, &Section) -> bool = InSection::is_in;
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
     const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
 
@@ -51,7 +51,11 @@ impl Listing for Admissions {
             }),
         ];
         let key = |row: &Self::Row| row.student.as_ref().map(|student| student.username.clone()).unwrap_or_default();
-        List::new(Table::new(columns, key, "This course has no students yet."), "the admission list")
+        LiveTable::new(
+            super::Admissions { hw: self.hw.clone() },
+            Table::new(columns, key, "This course has no students yet."),
+            "the admission list",
+        )
     }
 
     fn title(&self) -> String {
@@ -60,31 +64,24 @@ impl Listing for Admissions {
 
     fn heading(&self, rows: &Rows<Self>) -> String {
         let count =
-            |all: &Self::Value| format!(": {} of {}", all.iter().filter(|it| is_admitted(it)).count(), all.len());
-        format!("Admitted to {}{}", self.hw.assignment, rows.value().map(count).unwrap_or_default())
+            |all: &Vec<Self::Row>| format!(": {} of {}", all.iter().filter(|it| is_admitted(it)).count(), all.len());
+        self.section.heading(&format!(
+            "Admitted to {}{}",
+            self.hw.assignment,
+            rows.value().map(count).unwrap_or_default()
+        ))
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.hw.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Admissions(self.hw.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Admissions(students) = message { Some(students) } else { None }
-    }
-
-    fn open(&self, row: &Self::Row, cx: &mut Cx<'_>) -> bool {
-        cx.push(CourseGradeScreen::new(&self.hw.course, &row.student.clone().unwrap_or_default()));
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        match (*action, rows.selected().and_then(|row| row.student.as_ref())) {
+            (OPEN, Some(student)) => cx.push(CourseGradeScreen::new(&self.hw.course, student)),
+            (WAIVE_PREREQUISITE, _) => cx.push(screen_of(Overrides { hw: self.hw.clone() })),
+            _ => return self.section.act(action, rows.table_mut(), cx),
+        }
         true
     }
 
-    fn act(&mut self, action: &Action, _rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        if *action == WAIVE_PREREQUISITE {
-            cx.push(screen_of(Overrides { hw: self.hw.clone() }));
-        }
-        *action == WAIVE_PREREQUISITE
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.section.answered(rows.table_mut(), cx);
     }
 }

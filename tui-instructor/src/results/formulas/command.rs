@@ -1,21 +1,24 @@
-//! The `column`, `result` and `admission` subcommands. The functions that edit a grading policy are also used by the
-//! formula screen.
+//! The `column`, `result` and `admission` subcommands.
 
 use lectern_cli::grading::course_grade;
-use lectern_cli::grading::course_grade::one_line;
 use lectern_cli::json;
 use lectern_client::Code;
-use lectern_grading::formula::{self, templates};
+use lectern_grading::formula::templates;
 use lectern_grading::results;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Error, Result, Session, input, output, pages};
+use lectern_session::{Error, Query as _, Result, Session, input, output};
 use lectern_text::table::{cut, keep};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
+use super::{Admissions, add_hurdle, is_admitted, parse_rows, rename_column, save, set_column};
 use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, FormulaChangeArgs, ResultCommand};
+use crate::results::policy::Policy;
 use crate::rule_change;
+
+// MOVED
+pub use super::{column_lines, result_lines};
 
 pub async fn column(command: ColumnCommand, session: &Session) -> Result<()> {
     let (change, name, formula) = match command {
@@ -77,16 +80,8 @@ pub async fn result(command: ResultCommand, session: &Session) -> Result<()> {
 
 pub async fn admission(command: AdmissionCommand, session: &Session) -> Result<()> {
     let AdmissionCommand::List { assignment, admitted: only_admitted, section } = command;
-    let students = pages::all(session, |page_token| v1::ListAdmissionsRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let students = Admissions { hw: assignment.clone() }.run(session).await?;
     let mut students = section.filter(&assignment.course, students, session).await?;
-    students.sort_by_cached_key(|row| row.student.as_ref().map(|student| student.username.clone()));
-    let is_admitted = |row: &v1::StudentAdmission| row.admission.as_ref().is_some_and(|it| it.admitted);
     let (admitted, all) = (students.iter().filter(|row| is_admitted(row)).count(), students.len());
     students.retain(|row| !only_admitted || is_admitted(row));
     let value = students.iter().map(|row| {
@@ -110,7 +105,7 @@ async fn print(
     show: fn(&v1::GradingPolicy, &Session) -> Result<()>,
     session: &Session,
 ) -> Result<()> {
-    let response = session.call(v1::GetGradingPolicyRequest { course: course.to_string() }).await?;
+    let response = Policy::of(course).run(session).await?;
     show(&response.policy.unwrap_or_default(), session)?;
     if !session.is_json() {
         let warnings = response.rule_warnings.iter().map(|warning| format!("Warning: {warning}."));
@@ -128,14 +123,12 @@ async fn update(
     show: fn(&v1::GradingPolicy, &Session) -> Result<()>,
     session: &Session,
 ) -> Result<()> {
-    crate::rule_change::require_new_server("a formula", session).await?;
-    let course = change.course.to_string();
-    let current = session.call(v1::GetGradingPolicyRequest { course: course.clone() }).await?;
+    rule_change::require_new_server("a formula", session).await?;
+    let current = Policy::of(&change.course).run(session).await?;
     let mut policy = current.policy.unwrap_or_default();
     edit(&mut policy)?;
-    let (policy, revision, reason) = (Some(policy), current.revision, change.reason.reason);
-    let request = v1::UpdateGradingPolicyRequest { course, policy, revision, reason, lower: false };
-    if rule_change::command::apply(request, change.consent, session).await?.is_none() {
+    let request = save(&change.course, current.revision, policy, change.reason.reason);
+    if rule_change::apply(request, change.consent, session).await?.is_none() {
         return Ok(());
     }
     print(&change.course, show, session).await
@@ -146,52 +139,6 @@ fn require_column(policy: &v1::GradingPolicy, name: &str) -> Result<()> {
         return Ok(());
     }
     Err(Error::refused(Code::NotFound, "NOT_FOUND", format!("there is no column `{name}`; see `column list`")))
-}
-
-/// Replaces a column's formula, or adds the column at the end.
-pub fn set_column(policy: &mut v1::GradingPolicy, name: &str, formula: String) {
-    match policy.columns.iter_mut().find(|column| column.name == name) {
-        Some(column) => column.formula = formula,
-        None => policy.columns.push(v1::CalculatedColumn { name: name.into(), formula }),
-    }
-}
-
-/// Renames a calculated column, and updates all references to it in the grading policy.
-pub fn rename_column(policy: &mut v1::GradingPolicy, old: &str, new: &str) {
-    for column in &mut policy.columns {
-        column.formula = formula::rename(&column.formula, old, new);
-        if column.name == old {
-            column.name = new.into();
-        }
-    }
-    for row in &mut policy.results {
-        row.condition = formula::rename(&row.condition, old, new);
-        if results::column_label(&row.label).is_some_and(|(name, _)| name == old) {
-            row.label = row.label.replacen(old, new, 1);
-        }
-    }
-}
-
-/// Adds a condition to every passing grade: the student must score at least `percent` in the assignment or group
-/// `part`.
-pub fn add_hurdle(policy: &mut v1::GradingPolicy, part: &str, percent: &str, otherwise: Option<&str>) {
-    let failed = otherwise.or(policy.levels.last().map(|level| &*level.name)).unwrap_or("fail");
-    policy.results = templates::hurdle(&policy.results, !policy.levels.is_empty(), part, percent, failed);
-}
-
-/// Parses a result table, which decides the course grade. Each line is one row, such as `pass: total >= 50`.
-pub fn parse_rows(text: &str) -> Vec<v1::ResultRow> {
-    text.lines().filter(|line| !line.trim().is_empty()).map(results::parse_row).collect()
-}
-
-/// Formats each column as `name = formula`.
-pub fn column_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
-    policy.columns.iter().map(|column| format!("{} = {}", text::clean(&column.name), one_line(&column.formula)))
-}
-
-/// Formats each row of the result table in the syntax that the `result set` subcommand accepts.
-pub fn result_lines(policy: &v1::GradingPolicy) -> impl Iterator<Item = String> {
-    policy.results.iter().map(|row| text::clean(&results::format_row(row)))
 }
 
 fn show_columns(policy: &v1::GradingPolicy, session: &Session) -> Result<()> {
@@ -206,26 +153,4 @@ fn show_results(policy: &v1::GradingPolicy, session: &Session) -> Result<()> {
         [] => "No result table. Add one with `result set`.".into(),
         _ => result_lines(policy).collect::<Vec<_>>().join("\n"),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn renaming_column_updates_all_references() {
-        let mut policy = v1::GradingPolicy { results: parse_rows("{mark,1}: mark >= 4\n\nfail"), ..Default::default() };
-        set_column(&mut policy, "mark", "exam / 10".into());
-        set_column(&mut policy, "score", "10 * mark".into());
-        rename_column(&mut policy, "mark", "grade");
-        assert_eq!(column_lines(&policy).collect::<Vec<_>>(), ["grade = exam / 10", "score = 10 * grade"]);
-        assert_eq!(result_lines(&policy).collect::<Vec<_>>(), ["{grade,1}: grade >= 4", "fail"]);
-    }
-
-    #[test]
-    fn hurdle_adds_condition_to_passing_grades() {
-        let mut policy = v1::GradingPolicy { results: parse_rows("A: a or b\nF"), ..Default::default() };
-        add_hurdle(&mut policy, "2nd-exam", "40", None);
-        assert_eq!(result_lines(&policy).collect::<Vec<_>>(), ["A: (a or b) and percent('2nd-exam') >= 40", "F"]);
-    }
 }

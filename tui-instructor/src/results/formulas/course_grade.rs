@@ -1,13 +1,10 @@
 //! The screen that explains one student's course grade.
 
 use crossterm::event::MouseEvent;
-use lectern_client::WatchItem;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
-use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::placeholders;
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::course_grade;
@@ -15,35 +12,30 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 
 use super::keys::{AS_STUDENT, COURSE_GRADE_SCOPE};
-use crate::app::effects::{Effect, Message, Read};
 use crate::app::model::Model;
 use crate::app::program::{Cx, Instructor};
+use crate::grading::grades::CourseGrade;
 use crate::ui::labels;
 
 /// Shows how a student's course grade is calculated. The user can switch between including and excluding unposted
 /// grades.
 pub struct CourseGradeScreen {
-    request: v1::ExplainCourseGradeRequest,
+    query: CourseGrade,
     name: String,
-    explanation: LiveQuery<Box<v1::ExplainCourseGradeResponse>>,
+    explanation: Live<CourseGrade>,
     scroll: Scroll,
 }
 
 impl CourseGradeScreen {
     /// Creates the screen for a student of the course with the given slug.
     pub fn new(course: &str, student: &v1::PersonRef) -> Self {
-        let request =
-            v1::ExplainCourseGradeRequest { course: course.into(), user: student.user_id.clone(), posted_only: false };
+        let query = CourseGrade { course: course.into(), user: student.user_id.clone(), posted_only: false };
         Self {
-            request,
             name: labels::name(Some(student)),
-            explanation: LiveQuery::default(),
+            explanation: Live::new(query.clone()),
+            query,
             scroll: Scroll::default(),
         }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.explanation.load(cx, Effect::Read(Read::CourseGrade(self.request.clone())));
     }
 }
 
@@ -56,20 +48,16 @@ impl Screen<Instructor> for CourseGradeScreen {
         "course grade".into()
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.explanation]
     }
 
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        match *action {
-            AS_STUDENT => {
-                self.request.posted_only = !self.request.posted_only;
-                self.explanation = LiveQuery::default();
-            }
-            REFRESH => {}
-            _ => return self.scroll.act(action),
+    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
+        if *action != AS_STUDENT {
+            return self.scroll.act(action);
         }
-        self.load(cx);
+        self.query.posted_only = !self.query.posted_only;
+        self.explanation = Live::new(self.query.clone());
         true
     }
 
@@ -77,27 +65,12 @@ impl Screen<Instructor> for CourseGradeScreen {
         self.scroll.mouse(event);
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        let Message::CourseGrade(explanation) = message else { return };
-        self.explanation.finish(request, explanation);
-        if self.explanation.is_stale() {
-            self.load(cx);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Grade, Grading, Submission};
-        if concerns(change, cx.model.course_id(&self.request.course), &[Assignment, Grade, Grading, Submission]) {
-            self.load(cx);
-        }
-    }
-
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let basis = if self.request.posted_only { "as the student sees it" } else { "with hidden grades" };
+        let basis = if self.query.posted_only { "as the student sees it" } else { "with hidden grades" };
         let inner = canvas.pane(area, &format!("{}, {basis}", self.name), true);
         let area = placeholders::draw_load_state(self.explanation.remote(), "the course grade", inner, canvas);
         if let (Some(area), Some(explanation)) = (area, self.explanation.value()) {
-            course_grade::view(explanation, self.request.posted_only, &self.scroll, area, canvas);
+            course_grade::view(explanation, self.query.posted_only, &self.scroll, area, canvas);
         }
     }
 }

@@ -6,31 +6,38 @@ use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1;
 use lectern_text::format::parse_points;
-use lectern_tui_kit::action::{Action, Scope};
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Tone};
+use lectern_tui_kit::screen::Confirm;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::keys::{BEST_OF, CAP, FORMULAS_SCOPE, HURDLE, RESULT_TABLE};
-use crate::app::effects::{Change, Effect, Message, Read};
-use crate::app::model::Model;
-use crate::app::program::Cx;
-use crate::legacy::form::{FieldError, FormScreen};
-use crate::legacy::listing::{Listing, Rows};
-use crate::results::formulas::command::{add_hurdle, parse_rows, rename_column, set_column};
+use super::{add_hurdle, parse_rows, rename_column, save, set_column};
+use crate::app::{Cx, Instructor, Job, Rows};
+use crate::results::policy::Policy;
+use crate::rule_change::Reviewed;
 use crate::ui::fields::{reason, split_names};
-use crate::ui::keys::{ADD, DELETE};
+use crate::ui::form::{FieldError, FormScreen};
+use crate::ui::keys::{ADD, DELETE, EDIT};
 
 /// Lists a course's calculated columns, followed by the rows of its result table.
 pub struct Formulas {
-    /// The course's short name.
-    pub course: String,
+    course: String,
+    deleting: Ticket<()>,
+}
+
+impl Formulas {
+    /// Creates the list for the course with this slug.
+    pub fn new(course: &str) -> Self {
+        Self { course: course.to_owned(), deleting: Ticket::default() }
+    }
 }
 
 /// A calculated column, or a row of the result table.
@@ -48,13 +55,12 @@ fn rules(response: &v1::GetGradingPolicyResponse) -> Vec<Rule> {
     columns.chain(rows.map(|(at, it)| Rule { position: Some(at + 1), name: it.label, formula: it.condition })).collect()
 }
 
-impl Listing for Formulas {
+impl Listing<Instructor> for Formulas {
     type Row = Rule;
-    type Value = v1::GetGradingPolicyResponse;
+    type Query = Policy;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Grading];
+    const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No formula is selected.";
-    const DELETED_MESSAGE: &'static str = "Column deleted.";
 
     fn scope(&self) -> &'static Scope {
         &FORMULAS_SCOPE
@@ -72,7 +78,7 @@ impl Listing for Formulas {
         ];
         let empty = "No formulas yet. Press a to add a column, or r to write a result table.";
         let table = Table::new(columns, move |rule: &Rule| format!("{} {}", kind(rule), rule.name), empty);
-        List::with_rows(table, "the formulas", rules)
+        LiveTable::with_rows(Policy::of(&self.course), table, "the formulas", rules)
     }
 
     fn title(&self) -> String {
@@ -83,39 +89,6 @@ impl Listing for Formulas {
         "Calculated columns and result table".into()
     }
 
-    fn course(&self) -> Option<&str> {
-        Some(&self.course)
-    }
-
-    fn read(&self) -> Effect {
-        Effect::Read(Read::Policy(self.course.clone()))
-    }
-
-    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
-        if let Message::Policy(_, policy) = message { Some(policy) } else { None }
-    }
-
-    fn form(&self, rule: Option<&Rule>, rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
-        let edit = match rule {
-            None => Edit::Column(None),
-            Some(Rule { position: None, name, .. }) => Edit::Column(Some(name.clone())),
-            Some(_) => Edit::Results,
-        };
-        Some(form(&self.course, rows.value()?, edit))
-    }
-
-    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
-        let (rule, response) = (rows.selected().filter(|_| *action == DELETE)?, rows.value()?);
-        let mut policy = response.policy.clone().unwrap_or_default();
-        policy.columns.retain(|column| column.name != rule.name);
-        let question = Confirm {
-            question: format!("Delete the column {}?", text::clean(&rule.name)),
-            consequence: "This works only if no other formula uses it.".into(),
-            yes: "delete".into(),
-        };
-        Some((question, change(&self.course, response.revision, policy, String::new())))
-    }
-
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         match *action {
             ADD | CAP | BEST_OF | HURDLE | RESULT_TABLE if rows.value().is_none() => {
@@ -124,6 +97,7 @@ impl Listing for Formulas {
             DELETE if rows.selected().is_some_and(|rule| rule.position.is_some()) => {
                 Some("Press r to edit the result table.".into())
             }
+            DELETE if self.deleting.is_running() => Some("The last change is still being saved.".into()),
             _ => None,
         }
     }
@@ -142,14 +116,20 @@ impl Listing for Formulas {
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        let edit = match *action {
-            RESULT_TABLE => Edit::Results,
-            CAP => Edit::Cap,
-            BEST_OF => Edit::BestOf,
-            HURDLE => Edit::Hurdle,
+        let Some(response) = rows.value() else { return false };
+        let edit = match (*action, rows.selected()) {
+            (ADD, _) => Edit::Column(None),
+            (OPEN | EDIT, Some(Rule { position: None, name, .. })) => Edit::Column(Some(name.clone())),
+            (OPEN | EDIT | RESULT_TABLE, _) => Edit::Results,
+            (CAP, _) => Edit::Cap,
+            (BEST_OF, _) => Edit::BestOf,
+            (HURDLE, _) => Edit::Hurdle,
+            (DELETE, Some(rule)) => {
+                self.deleting = cx.start(delete(&self.course, response, &rule.name));
+                return true;
+            }
             _ => return false,
         };
-        let Some(response) = rows.value() else { return false };
         cx.push(form(&self.course, response, edit));
         true
     }
@@ -248,21 +228,26 @@ fn form(course: &str, response: &v1::GetGradingPolicyResponse, edit: Edit) -> Fo
     let (policy, revision) = (response.policy.clone().unwrap_or_default(), response.revision);
     let (title, mut fields, note) = edit.layout(&policy);
     fields.push(reason());
-    let (course, read, reloaded_edit) = (course.to_owned(), Read::Policy(course.into()), edit.clone());
+    let (slug, first_edit) = (course.to_owned(), edit.clone());
+    let course = course.to_owned();
     FormScreen::new(title, "the formula", Form::new(fields), move |form| {
         let mut policy = policy.clone();
-        edit.apply(form, &mut policy)?;
-        Ok(change(&course, revision, policy, form.text("reason")).into())
+        first_edit.apply(form, &mut policy)?;
+        Ok(Job::save(Reviewed(save(&slug, revision, policy, form.text("reason")))).saying("Formulas saved."))
     })
-    .on_conflict(read, move |message, _, _| {
-        let Message::Policy(course, Ok(latest)) = message else { return None };
-        Some(form(course, latest, reloaded_edit.clone()))
-    })
+    .on_conflict(Policy::of(&course), move |latest, _, _| Some(form(&course, &latest, edit.clone())))
     .note(note)
-    .on_success(|_, cx| cx.toast(Tone::Good, "Formulas saved."))
 }
 
-fn change(course: &str, revision: u64, policy: v1::GradingPolicy, reason: String) -> Change {
-    let (course, policy) = (course.into(), Some(policy));
-    Change::UpdateGradingPolicy(v1::UpdateGradingPolicyRequest { course, policy, revision, reason, lower: false })
+fn delete(course: &str, response: &v1::GetGradingPolicyResponse, name: &str) -> Job {
+    let mut policy = response.policy.clone().unwrap_or_default();
+    policy.columns.retain(|column| column.name != name);
+    let question = Confirm {
+        question: format!("Delete the column {}?", text::clean(name)),
+        consequence: "This works only if no other formula uses it.".into(),
+        yes: "delete".into(),
+    };
+    Job::save(Reviewed(save(course, response.revision, policy, String::new())))
+        .confirm(question)
+        .saying("Column deleted.")
 }

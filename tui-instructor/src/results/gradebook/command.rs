@@ -1,26 +1,30 @@
 //! Runs the `gradebook` subcommands.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lectern_cli::courses::section::{Section, SectionArg};
 use lectern_cli::grading::course_grade;
 use lectern_cli::grading::course_grade::{current_grade, final_grade};
 use lectern_cli::json;
-use lectern_client::Destination;
 use lectern_grading::Percent;
 use lectern_proto::v1;
-use lectern_session::args::{CourseArg, ForceArg, ScopeArg};
-use lectern_session::{Result, Session, output};
+use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, ScopeArg};
+use lectern_session::{Query as _, Result, Session, output};
 use lectern_text::table::{cut, keep};
 use lectern_text::{self as text, format};
 use serde_json::json;
 
-use super::fill;
+use super::fill::{Fill, FilledExport};
+use super::{GradebookCsv, Statistics};
+use crate::people::roster::command::{format_notes, notes_to_json};
 use crate::results::final_grades;
 use crate::results::final_grades::registrar_file;
 use crate::results::gradebook::args::GradebookCommand;
-use crate::ui::table_file;
 use crate::ui::table_file::Export;
+use crate::ui::{records, table_file};
+
+// MOVED
+pub use crate::ui::records::gradebook as fetch_all;
 
 pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
     match command {
@@ -28,32 +32,57 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
         GradebookCommand::Final { course, section } => final_grades::command::show(&course, &section, session).await,
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
         GradebookCommand::Export { course, output, like: Some(like), assignment, force, .. } => {
-            fill::run(&course, (&like, &assignment.unwrap_or_default()), output.as_deref(), force, session).await
+            export_like(&course, like, assignment.unwrap_or_default(), output.as_deref(), force, session).await
         }
         GradebookCommand::Export { course, output, force, section, .. } => {
             session.require_token()?;
             let destination = table_file::destination(output.as_deref(), force)?;
-            final_grades::command::wait(&course, session).await?;
             let section = SectionArg { section }.load(&course.to_string(), session).await?;
-            let mut csv = session.client().export_gradebook(&course.to_string()).await?;
+            let mut csv = GradebookCsv { course: course.to_string() }.run(session).await?;
             if let Some(section) = section {
                 csv = keep_section(&csv, &section)?;
             }
             final_grades::command::warn(&course, session).await?;
-            write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
+            table_file::write(Export::Gradebook, &csv, destination, output.as_deref(), force, session)
         }
         GradebookCommand::Registrar { course, output, ids, without_others, force } => {
             let destination = table_file::destination(output.as_deref(), force)?;
-            let request = v1::GetFinalGradesRequest { course: course.to_string(), without_others };
-            final_grades::command::wait(&course, session).await?;
+            records::wait_for_recalculation(&course, session).await?;
             let csv = match ids.as_deref() {
-                None => session.call(request).await?.csv,
-                list => registrar_file::build(&request.course, list, without_others, session).await?.csv,
+                None => registrar_file::export(&course, without_others, session).await?.csv,
+                list => registrar_file::build(&course, list, without_others, session).await?.csv,
             };
             final_grades::command::warn(&course, session).await?;
-            write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
+            table_file::write(Export::FinalGrades, &csv, destination, output.as_deref(), force, session)
         }
     }
+}
+
+async fn export_like(
+    course: &CourseArg,
+    like: PathBuf,
+    assignment: String,
+    path: Option<&Path>,
+    force: ForceArg,
+    session: &Session,
+) -> Result<()> {
+    let destination = table_file::destination(path, force)?;
+    let fill = Fill { course: course.to_string(), assignment, like, path: path.unwrap_or(Path::new("-")).into() };
+    let FilledExport { bytes, scores, notes } = fill.file(session).await?;
+    let Some((destination, path)) = destination.zip(path) else {
+        output::bytes(&bytes);
+        if !notes.is_empty() {
+            output::note(format_notes(&notes).trim_end());
+        }
+        return Ok(());
+    };
+    destination.write(&bytes, force.force)?;
+    let value = json!({
+        "path": path.display().to_string(), "bytes": bytes.len(), "scores": scores, "notes": notes_to_json(&notes),
+    });
+    session.show(value, || {
+        format!("{}Exported {} to {}.", format_notes(&notes), text::count(scores, "score", "scores"), path.display())
+    })
 }
 
 /// Keeps the two header rows of an exported gradebook, and the rows of a section's students.
@@ -70,40 +99,11 @@ fn keep_section(exported: &[u8], section: &Section) -> Result<Vec<u8>> {
     Ok(lectern_table::to_csv(b',', &rows))
 }
 
-/// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being
-/// fetched.
-pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<v1::GetGradebookResponse> {
-    let mut book = v1::GetGradebookResponse::default();
-    loop {
-        let page_token = std::mem::take(&mut book.next_page_token);
-        let request = v1::GetGradebookRequest { course: course.to_string(), page_token, ..Default::default() };
-        let mut page = session.call(request).await?;
-        if !has_same_columns(&book, &page) {
-            book = v1::GetGradebookResponse::default();
-            continue;
-        }
-        book.rows.append(&mut page.rows);
-        book = v1::GetGradebookResponse {
-            rows: book.rows,
-            recalculating: book.recalculating || page.recalculating,
-            ..page
-        };
-        if book.next_page_token.is_empty() {
-            return Ok(book);
-        }
-    }
-}
-
-/// Returns true if `page` has the same columns and groups as the pages already collected in `book`.
-fn has_same_columns(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResponse) -> bool {
-    book.rows.is_empty()
-        || (&book.columns, &book.groups, &book.calculated_columns)
-            == (&page.columns, &page.groups, &page.calculated_columns)
-}
-
-async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
-    let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } = fetch_all(course, session).await?;
-    let rows = section.filter(&course.to_string(), rows, session).await?;
+/// Prints the gradebook.
+pub async fn show(course: &str, section: &SectionArg, session: &Session) -> Result<()> {
+    let v1::GetGradebookResponse { columns, rows, groups, calculated_columns, .. } =
+        records::gradebook(course, session).await?;
+    let rows = section.filter(course, rows, session).await?;
     let row_json = |row: &v1::GradebookRow| {
         let mut value = json::gradebook_row(row, &columns);
         let values = row.calculated.iter().map(course_grade::value_json);
@@ -145,8 +145,7 @@ async fn show(course: &CourseArg, section: &SectionArg, session: &Session) -> Re
 }
 
 async fn statistics(scope: &ScopeArg, session: &Session) -> Result<()> {
-    let request = v1::GetStatisticsRequest { course: scope.course.clone(), assignment: scope.assignment.clone() };
-    let stats = session.call(request).await?;
+    let stats = Statistics { hw: AssignmentRef::new(&scope.course, &scope.assignment) }.run(session).await?;
     let is_course = scope.assignment.is_empty();
     session.show(json::statistics(&stats, is_course), || {
         if stats.count == 0 {
@@ -196,44 +195,5 @@ fn cell(cell: &v1::GradebookCell) -> String {
         None if cell.needs_grading => "to grade".into(),
         None if cell.missing => "missing".into(),
         None => "–".into(),
-    }
-}
-
-/// Writes an export to the given file, or to standard output if there is none.
-pub fn write(
-    kind: Export,
-    csv: &[u8],
-    destination: Option<Destination>,
-    path: Option<&Path>,
-    force: ForceArg,
-    session: &Session,
-) -> Result<()> {
-    let (Some(destination), Some(path)) = (destination, path) else {
-        output::bytes(csv);
-        return Ok(());
-    };
-    let bytes = kind.encode(csv, path)?;
-    destination.write(&bytes, force.force)?;
-    let value = json!({"path": path.display().to_string(), "bytes": bytes.len()});
-    session.show(value, || format!("Exported to {} ({}).", path.display(), text::size(bytes.len() as u64)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn detects_column_change_between_pages() {
-        let page = |slugs: &[&str]| v1::GetGradebookResponse {
-            columns: slugs
-                .iter()
-                .map(|slug| v1::GradebookColumn { slug: (*slug).into(), ..Default::default() })
-                .collect(),
-            rows: vec![v1::GradebookRow::default()],
-            ..Default::default()
-        };
-        assert!(has_same_columns(&v1::GetGradebookResponse::default(), &page(&["hw1"])));
-        assert!(has_same_columns(&page(&["hw1"]), &page(&["hw1"])));
-        assert!(!has_same_columns(&page(&["hw2"]), &page(&["hw1", "hw2"])), "hw1 was published in between");
     }
 }

@@ -1,22 +1,21 @@
-//! Runs `gradebook export --like`, which writes Lectern's scores into a gradebook file exported from Canvas or Moodle.
+//! Writes Lectern's scores into a gradebook file exported from Canvas or Moodle.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::PathBuf;
 
-use lectern_proto::v1;
-use lectern_session::args::{CourseArg, ForceArg};
-use lectern_session::{Error, Result, Session, output};
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::{Error, Query, Result, Session};
 use lectern_sis::{Filled, Note, Score, fill_grades};
 use lectern_table::to_csv;
 use lectern_text as text;
-use serde_json::json;
 
 use crate::grading::bulk::grade_file::CourseInfo;
-use crate::grading::offline::escape_cell;
-use crate::people::roster::command::{format_notes, notes_to_json};
+use crate::grading::bulk::with_notes;
 use crate::people::roster::registrar;
-use crate::results::final_grades;
-use crate::ui::table_file;
+use crate::ui::import::Preview;
+use crate::ui::private_files::SaveFile;
+use crate::ui::table_file::escape_cell;
+use crate::ui::{records, table_file};
 
 const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
@@ -31,54 +30,56 @@ pub struct FilledExport {
     pub notes: Vec<Note>,
 }
 
-pub async fn run(
-    course: &CourseArg,
-    (like, assignment): (&Path, &str),
-    path: Option<&Path>,
-    force: ForceArg,
-    session: &Session,
-) -> Result<()> {
-    let destination = table_file::destination(path, force)?;
-    let scope = (&*course.to_string(), assignment);
-    let FilledExport { bytes, scores, notes } = fill(scope, like, path.unwrap_or(Path::new("-")), session).await?;
-    let Some((destination, path)) = destination.zip(path) else {
-        output::bytes(&bytes);
-        if !notes.is_empty() {
-            output::note(format_notes(&notes).trim_end());
-        }
-        return Ok(());
-    };
-    destination.write(&bytes, force.force)?;
-    let value = json!({
-        "path": path.display().to_string(), "bytes": bytes.len(), "scores": scores, "notes": notes_to_json(&notes),
-    });
-    session.show(value, || {
-        format!("{}Exported {} to {}.", format_notes(&notes), text::count(scores, "score", "scores"), path.display())
-    })
+/// Lectern's scores in a gradebook file of Canvas or Moodle. As a query, it previews the new file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Fill {
+    /// The course's slug.
+    pub course: String,
+    /// The only assignment to fill in, or empty for all.
+    pub assignment: String,
+    /// The other system's export.
+    pub like: PathBuf,
+    /// The file to create. Its extension selects the format.
+    pub path: PathBuf,
 }
 
-/// Reads the Canvas or Moodle gradebook file `like`, and fills in Lectern's scores. The extension of `path` selects the
-/// output format. `scope` is `(course, assignment)`, by short name; an empty assignment means all assignments.
-pub async fn fill(scope: (&str, &str), like: &Path, path: &Path, session: &Session) -> Result<FilledExport> {
-    let file = registrar::read_file(like)?;
-    final_grades::wait_for_recalculation(scope.0, session, || {}).await?;
-    let info = CourseInfo::fetch(scope.0, scope.1, session).await?;
-    let (scores, unposted) = scores(&info.book);
-    let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores)
-        .map_err(|error| Error::local_file(error.to_string()))?;
-    let bytes = if table_file::is_xlsx(path)? {
-        table_file::workbook(&filled.rows, |column| filled.score_columns.contains(&column), path)?
-    } else {
-        encode_csv(&filled, file.bytes.starts_with(UTF8_BOM))
-    };
-    let Filled { written, mut notes, .. } = filled;
-    let unposted = written.intersection(&unposted).count();
-    if unposted > 0 {
-        let count = text::count(unposted, "score is", "scores are");
-        let message = format!("{count} not posted here, but students may see the upload");
-        notes.push(Note { file: file.name, message, ..Note::default() });
+impl Query for Fill {
+    type Output = Preview<SaveFile>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let FilledExport { bytes, scores, notes } = self.file(session).await?;
+        let (subject, message) = (self.path.display().to_string(), "is the file to import there".into());
+        let row = v1::ImportRow { action: v1::ImportAction::Create.into(), subject, message, line: 0 };
+        let counts = vec![(u32::try_from(scores).unwrap_or(u32::MAX), "scores")];
+        Ok(Preview { change: SaveFile { path: self.path.clone(), bytes }, rows: with_notes(vec![row], &notes), counts })
     }
-    Ok(FilledExport { bytes, scores: written.len(), notes })
+}
+
+impl Fill {
+    /// Builds the new file.
+    pub async fn file(&self, session: &Session) -> Result<FilledExport> {
+        let Self { course, assignment, like, path } = self;
+        let file = registrar::read_file(like)?;
+        records::wait_for_recalculation(course, session).await?;
+        let info = CourseInfo::fetch(course, assignment, session).await?;
+        let (scores, unposted) = scores(&info.book);
+        let filled = fill_grades(&file, &info.course, info.named.as_ref(), &scores)
+            .map_err(|error| Error::local_file(error.to_string()))?;
+        let bytes = if table_file::is_xlsx(path)? {
+            table_file::workbook(&filled.rows, |column| filled.score_columns.contains(&column), path)?
+        } else {
+            encode_csv(&filled, file.bytes.starts_with(UTF8_BOM))
+        };
+        let Filled { written, mut notes, .. } = filled;
+        let unposted = written.intersection(&unposted).count();
+        if unposted > 0 {
+            let count = text::count(unposted, "score is", "scores are");
+            let message = format!("{count} not posted here, but students may see the upload");
+            notes.push(Note { file: file.name, message, ..Note::default() });
+        }
+        Ok(FilledExport { bytes, scores: written.len(), notes })
+    }
 }
 
 /// An assignment's short name and a student's user id.

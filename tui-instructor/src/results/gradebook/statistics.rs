@@ -1,12 +1,9 @@
 //! The statistics screen, for an assignment's scores or a course's total grades.
 
-use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_text::format;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
-use lectern_tui_kit::live_query::LiveQuery;
-use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::chart::{Bucket, histogram};
@@ -14,8 +11,8 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use super::Statistics;
 use super::keys::STATISTICS_SCOPE;
-use crate::app::effects::{Effect, Message, Read};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::ui::labels;
@@ -24,17 +21,13 @@ use crate::ui::labels;
 pub struct StatisticsScreen {
     /// The assignment to show. If its slug is empty, the screen shows the whole course.
     hw: AssignmentRef,
-    value: LiveQuery<v1::GetStatisticsResponse>,
+    value: Live<Statistics>,
 }
 
 impl StatisticsScreen {
     /// Creates the screen for an assignment, or for the whole course if the assignment slug is empty.
     pub fn new(hw: AssignmentRef) -> Self {
-        Self { hw, value: LiveQuery::default() }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.value.load(cx, Effect::Read(Read::Statistics(self.hw.clone())));
+        Self { value: Live::new(Statistics { hw: hw.clone() }), hw }
     }
 
     fn is_whole_course(&self) -> bool {
@@ -72,34 +65,12 @@ impl Screen<Instructor> for StatisticsScreen {
         if self.is_whole_course() { "statistics".into() } else { format!("statistics of {}", self.hw.assignment) }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.value]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
-    }
-
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        if *action == REFRESH {
-            self.load(cx);
-        }
-        *action == REFRESH
-    }
-
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        let Message::Statistics(result) = message else { return };
-        self.value.finish(request, result);
-        if self.value.is_stale() {
-            self.load(cx);
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
-        use v1::EventKind::{Assignment, Enrollment, Grade, Grading};
-        if concerns(change, cx.model.course_id(&self.hw.course), &[Assignment, Enrollment, Grade, Grading]) {
-            self.load(cx);
-        }
+    fn act(&mut self, _action: &Action, _cx: &mut Cx<'_>) -> bool {
+        false
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -4,7 +4,6 @@ use lectern_proto::{POINT, v1};
 
 use super::person;
 use crate::autograding::command::RerunStatus;
-use crate::grading::similar::{Comparison, LineRange, ListedPair, Pair, PairDetails, Passage};
 use crate::rule_change::Impact;
 
 /// Returns test results for two attempts by one student, and for another student whose tests couldn't be run.
@@ -39,26 +38,4 @@ pub fn rerun() -> RerunStatus {
     };
     let impact = Impact { down: 1, scores: vec![score], ..Impact::default() };
     RerunStatus { version: 2, runners: 1, rerun: Some(rerun), impact: Some(impact) }
-}
-
-/// Returns a pair of submissions that share one similar passage of code.
-pub fn pair() -> PairDetails {
-    let range = |first_line, head: &str| LineRange {
-        file: "main.py".into(),
-        first_line,
-        lines: vec![head.into(), format!("    return {}1", "1 + ".repeat(20))],
-    };
-    let people = ["ada".to_owned(), "bob".to_owned()];
-    PairDetails {
-        pair: Pair { names: people.clone(), average: 0.75, highest: 0.9 },
-        people,
-        passages: vec![Passage { ranges: [range(9, "def f(x):"), range(2, "def g(y):")] }],
-    }
-}
-
-/// Returns a comparison that found one pair of similar submissions.
-pub fn comparison() -> Comparison {
-    let PairDetails { pair, people, .. } = pair();
-    let pairs = Some(vec![ListedPair { number: 1, labels: people, pair }]);
-    Comparison { command: Some("java -jar jplag.jar".into()), pairs }
 }

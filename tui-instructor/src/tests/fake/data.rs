@@ -4,9 +4,10 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::shared::material;
 
 use super::{DAY, HOUR, NOW};
-use crate::app::effects::{Change, Preview, Work};
+use crate::app::effects::{Change, Preview};
 use crate::app::model::AssignmentRef;
 use crate::courses::folder::CopyOptions;
+use crate::grading::marking::work::Work;
 
 const NAMES: [&str; 8] = [
     "Ada Lovelace",

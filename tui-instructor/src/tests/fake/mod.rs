@@ -17,17 +17,16 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
-use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
-use crate::app::model::{AssignmentRef, WorkRef};
+use crate::app::effects::{Change, Effect, ImportFiles, Made, Message, QuizResults, Read};
+use crate::app::model::AssignmentRef;
 use crate::assignments::builder::blueprint::Blueprint;
 use crate::autograding::command::RerunStatus;
+use crate::grading::marking::effects;
 use crate::grading::marking::grade_drafts::Drafts;
-use crate::grading::similar::Comparison;
-use crate::grading::submissions::diff::{Base, Diff, FileDiff};
-use crate::results::final_grades::{Posted, Report, Sources};
+use crate::results::final_grades::Posted;
 use data::{
     accounts, announcement, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests,
-    library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
+    library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens,
 };
 use teams::{team_sets, teams};
 
@@ -36,7 +35,7 @@ pub use rubrics::{Rubrics, check, rubric};
 
 /// Tue 24 Nov 2026, 12:00 UTC.
 pub const NOW: i64 = 1_795_521_600_000;
-const HOUR: i64 = 3_600_000;
+pub const HOUR: i64 = 3_600_000;
 const DAY: i64 = 24 * HOUR;
 
 /// How the fake cluster responds to requests.
@@ -82,7 +81,22 @@ pub struct Fake {
 pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
 
 /// Each feature's tests answer that feature's operations.
-const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
+const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[
+    shared_queries,
+    crate::grading::bulk::tests::answer,
+    crate::grading::comments::tests::answer,
+    crate::grading::graders::tests::answer,
+    crate::grading::grades::tests::answer,
+    crate::grading::marking::tests::answer,
+    crate::grading::offline::tests::answer,
+    crate::grading::regrades::tests::answer,
+    crate::grading::similar::tests::answer,
+    crate::grading::submissions::tests::answer,
+    crate::people::join_codes::tests::answer,
+    crate::results::final_grades::tests::answer,
+    crate::results::formulas::tests::answer,
+    crate::results::gradebook::tests::answer,
+];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.change(|file: &crate::ui::private_files::SaveFile| file.path.clone());
@@ -139,10 +153,12 @@ impl Fake {
         match effect {
             Effect::Follow | Effect::Poll => return None,
             // Drafts are stored locally, so they work even when the cluster doesn't respond.
-            Effect::LoadDrafts { hw, .. } => return Some(vec![Message::Recalled(hw.clone(), self.drafts.clone())]),
+            Effect::LoadDrafts { hw, .. } => {
+                return Some(vec![Message::Marking(effects::Message::DraftsLoaded(hw.clone(), self.drafts.clone()))]);
+            }
             Effect::SaveDrafts { hw, drafts, .. } => {
                 self.drafts.clone_from(drafts);
-                return Some(vec![Message::Kept(hw.clone(), true)]);
+                return Some(vec![Message::Marking(effects::Message::DraftsSaved(hw.clone(), true))]);
             }
             _ => {}
         }
@@ -159,21 +175,31 @@ impl Fake {
             Effect::Read(read) => self.read(read, busy),
             Effect::Grade { key, work_ref, request } => {
                 self.grades.push((key.clone(), request.clone()));
-                vec![Message::Graded {
-                    place: work_ref.clone(),
+                vec![Message::Marking(effects::Message::GradeSaved {
+                    work_ref: work_ref.clone(),
                     key: key.clone(),
                     result: Ok(grade_from_request(request)),
-                }]
+                })]
             }
             Effect::Marks { key, work_ref, request } => {
                 let result = self.rubric.set_marks(request).map(Box::new);
-                vec![Message::Marked { place: work_ref.clone(), key: key.clone(), result }]
+                vec![Message::Marking(effects::Message::MarksSaved {
+                    work_ref: work_ref.clone(),
+                    key: key.clone(),
+                    result,
+                })]
             }
             Effect::LineComment { key, line_ref, request } => {
                 let result = Ok(self.rubric.comment_on_line(request));
-                vec![Message::Noted { spot: line_ref.clone(), key: key.clone(), result }]
+                vec![Message::Marking(effects::Message::LineCommentSaved {
+                    line_ref: line_ref.clone(),
+                    key: key.clone(),
+                    result,
+                })]
             }
-            Effect::Hold(place) => vec![Message::Holds(place.hw.clone(), Ok(self.rubric.holds.clone()))],
+            Effect::Hold(place) => {
+                vec![Message::Marking(effects::Message::Holds(place.hw.clone(), Ok(self.rubric.holds.clone())))]
+            }
             Effect::Change { change, .. } => {
                 self.changes.push(change.clone());
                 vec![Message::Changed(Ok(Box::new(change_result(change))))]
@@ -209,19 +235,6 @@ impl Fake {
                 let rows = if busy { self.submissions() } else { Vec::new() };
                 Message::Submissions(hw.clone(), Ok(rows))
             }
-            Read::Work(place, attempt) => {
-                return self.work(place, if *attempt == 0 { self.attempts } else { *attempt });
-            }
-            Read::Diff(_, Base::Attempt(before) | Base::Before(before), to) => {
-                let hunks =
-                    format!("@@ -1,2 +1,2 @@\n def minutes():\n-\treturn 0\n+    return {}\n", "1 + ".repeat(30));
-                let file = FileDiff { name: "minutes.py".into(), change: "changed", hunks, notes: Vec::new() };
-                Message::Diff(Ok(Diff { from: before - 1, to: *to, files: vec![file] }))
-            }
-            Read::Marks(place) => {
-                let marking = self.rubric.marking(&place.user);
-                Message::Marks(place.clone(), Ok(Box::new(v1::GetMarkingResponse { marking, grade: None })))
-            }
             Read::Rubric(hw) => {
                 Message::Rubric(hw.clone(), Ok(if busy { self.rubric.rubric.clone() } else { v1::Rubric::default() }))
             }
@@ -235,11 +248,6 @@ impl Fake {
             Read::Rerun(..) => {
                 Message::Rerun(Ok(Box::new(if busy { checks::rerun() } else { RerunStatus::default() })))
             }
-            Read::Comparison(_) => {
-                Message::Comparison(Ok(if busy { checks::comparison() } else { Comparison::default() }))
-            }
-            Read::Passages(..) => Message::Passages(Ok(checks::pair())),
-            Read::Holds(hw) => Message::Holds(hw.clone(), Ok(self.rubric.holds.clone())),
             Read::Graders(_) => {
                 Message::Graders(Ok(if busy { rubrics::progress() } else { v1::GetGradingProgressResponse::default() }))
             }
@@ -304,12 +312,6 @@ impl Fake {
             Read::TimeRequests(_) => Message::TimeRequests(Ok(vec![data::time_request()])),
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
             Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
-            Read::FinalGrades(_) => {
-                let exported = v1::GetFinalGradesResponse { csv: b"sis_user_id\n".to_vec(), students: 0, others: 0 };
-                Message::FinalGrades(Ok((exported, self.report().summary(" "))))
-            }
-            Read::Scores(_, user) => Message::Scores(user.clone(), Ok(Vec::new())),
-            Read::EndOfTerm(_) => Message::EndOfTerm(Ok(if busy { self.report() } else { Report::default() })),
         };
         vec![message]
     }
@@ -340,48 +342,8 @@ impl Fake {
         found
     }
 
-    fn report(&self) -> Report {
-        let mut book = gradebook(self.students, "");
-        for row in &mut book.rows {
-            row.sis_user_id = "s1".into();
-        }
-        Sources {
-            book: &book,
-            assignments: &assignments(),
-            policy: None,
-            home: home(true).courses.first(),
-            time_requests: 0,
-        }
-        .report()
-    }
-
-    /// Returns the message for a student's attempt, followed by one message for each of its files.
-    fn work(&self, work_ref: &WorkRef, attempt: u32) -> Vec<Message> {
-        let mut work = Work { marking: self.rubric.marking(&work_ref.user), ..work(&work_ref.user) };
-        if work.attempts > 0 {
-            (work.attempts, work.counted.attempt) = (self.attempts, self.attempts);
-            work.submission.attempt = attempt;
-        }
-        work.check = self.check.clone().map(Box::new);
-        work.submission.team.clone_from(&self.team);
-        work.submission.late = self.late;
-        work.submission.due_at_ms = self.late.then_some(work.submission.submitted_at_ms - HOUR);
-        let is_theirs =
-            |row: &v1::SubmissionSummary| row.submitter.as_ref().is_some_and(|who| who.username == work_ref.user);
-        work.submission.grade = self.submissions().into_iter().find(is_theirs).and_then(|row| row.grade);
-        let texts = work.submission.files.iter().map(|file| {
-            let text = match &self.notebook {
-                _ if !file.name.ends_with("py") => FileText::Other,
-                Some(notebook) => FileText::Notebook(notebook.clone()),
-                None => FileText::Text(CODE.into()),
-            };
-            Message::FileText(file.file_id.clone(), text)
-        });
-        let texts: Vec<Message> = texts.collect();
-        std::iter::once(Message::Work(work_ref.clone(), Ok(work))).chain(texts).collect()
-    }
-
-    fn submissions(&self) -> Vec<v1::SubmissionSummary> {
+    /// Returns the list of submissions, with the grades given so far.
+    pub fn submissions(&self) -> Vec<v1::SubmissionSummary> {
         (0..self.students).map(|at| self.summary(at)).collect()
     }
 
@@ -420,8 +382,6 @@ impl Fake {
         }
     }
 }
-
-const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\nprint(minutes(21, 17))\n";
 
 #[allow(clippy::too_many_lines, reason = "one arm for each change")]
 fn change_result(change: &Change) -> Made {
@@ -685,12 +645,14 @@ fn failure_message(effect: &Effect, failure: &Failure) -> Message {
             Message::Changed(Err(failure))
         }
         Effect::Grade { key, work_ref, .. } | Effect::Marks { key, work_ref, .. } => {
-            Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure }
+            Message::Marking(effects::Message::Retrying { work_ref: work_ref.clone(), key: key.clone(), failure })
         }
-        Effect::LineComment { key, line_ref, .. } => {
-            Message::Noted { spot: line_ref.clone(), key: key.clone(), result: Err(failure) }
-        }
-        Effect::Hold(place) => Message::Holds(place.hw.clone(), Err(failure)),
+        Effect::LineComment { key, line_ref, .. } => Message::Marking(effects::Message::LineCommentSaved {
+            line_ref: line_ref.clone(),
+            key: key.clone(),
+            result: Err(failure),
+        }),
+        Effect::Hold(place) => Message::Marking(effects::Message::Holds(place.hw.clone(), Err(failure))),
         Effect::WriteFile { .. } => Message::Written(Err(failure)),
         Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
         Effect::Shared(effect) => Message::Shared(shared_failure_message(effect, failure)),

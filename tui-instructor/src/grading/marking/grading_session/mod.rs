@@ -22,9 +22,9 @@ use lectern_tui_kit::remote::Remote;
 use super::line_comments::PendingComments;
 use super::save::{GradeInput, Save, SaveState};
 use super::sheet::Sheet;
-use crate::app::effects::{FileText, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::grading::marking::grade_drafts::Drafts;
+use crate::grading::marking::work::{FileText, Work};
 
 /// The state of a student's grade, as shown in the student list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +53,8 @@ pub struct GradingSession {
     works: BTreeMap<WorkRef, Remote<Work>>,
     /// The keys of `works` in request order. The oldest is evicted first.
     load_order: Vec<WorkRef>,
+    /// The number of loads that were started. It tells their responses apart.
+    loads: u64,
     file_texts: BTreeMap<String, FileText>,
     /// The newest known grade of each student.
     grades: BTreeMap<WorkRef, v1::Grade>,

@@ -4,8 +4,8 @@ use lectern_proto::v1;
 use lectern_tui_kit::remote::{Failure, Remote, RequestId};
 
 use super::GradingSession;
-use crate::app::effects::{Effect, FileText, Read, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
+use crate::grading::marking::work::{FileText, Work};
 
 /// The maximum number of cached submissions. Evicted ones are reloaded when needed. Typed input and saves in flight are
 /// never evicted.
@@ -35,19 +35,21 @@ impl GradingSession {
         self.file_texts.get(file_id)
     }
 
-    /// Returns the effect that loads a submission, or `None` if it is up to date or already loading.
-    pub fn load_effect(&self, work_ref: &WorkRef) -> Option<Effect> {
-        let needs_load = match self.works.get(work_ref) {
+    /// Returns false if a submission is up to date or already loading.
+    pub fn needs_load(&self, work_ref: &WorkRef) -> bool {
+        match self.works.get(work_ref) {
             None => true,
             // A submission has only one load in progress at a time. If the submission expires during that load, it is
             // reloaded afterwards.
             Some(work) => !work.is_loading() && (work.value().is_none() || self.expired.contains(work_ref)),
-        };
-        needs_load.then(|| Effect::Read(Read::Work(work_ref.clone(), 0)))
+        }
     }
 
-    /// Records that a submission was requested, and evicts the oldest submissions if the cache is full.
-    pub fn start_load(&mut self, work_ref: &WorkRef, request: RequestId) {
+    /// Records that a submission was requested, and evicts the oldest submissions if the cache is full. Returns the id
+    /// for [`GradingSession::finish_load`].
+    pub fn start_load(&mut self, work_ref: &WorkRef) -> RequestId {
+        self.loads += 1;
+        let request = RequestId(self.loads);
         self.expired.remove(work_ref);
         self.works.entry(work_ref.clone()).or_default().start(request);
         self.load_order.retain(|other| other != work_ref);
@@ -62,6 +64,7 @@ impl GradingSession {
                 }
             }
         }
+        request
     }
 
     /// Stores a loaded submission. Returns true if the submission expired while it was loading and therefore must be
@@ -72,8 +75,7 @@ impl GradingSession {
         if let Some(grade) = result.as_ref().ok().and_then(|work| work.submission.grade.as_ref()) {
             self.update_grade(work_ref, grade);
         }
-        // Each request gets two responses: one when the submission arrives, and one after its files have loaded. Use
-        // only the first of the two, and only for the latest request. An earlier request could return an older attempt.
+        // An earlier request could return an older attempt.
         let is_current = self.works.get_mut(work_ref).is_some_and(|work| work.finish(request, result));
         if let Some(marking) = marking.filter(|_| is_current) {
             let is_quiz = marking.of_answers;

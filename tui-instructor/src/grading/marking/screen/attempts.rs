@@ -2,25 +2,41 @@
 
 use std::collections::BTreeMap;
 
+use lectern_tui_kit::operation::{Live, Ticket};
 use lectern_tui_kit::remote::Remote;
 
 use super::GradingScreen;
 use super::changes::ChangesScreen;
-use crate::app::effects::{Effect, FileText, Read, Work};
 use crate::app::model::Model;
 use crate::app::program::Cx;
+use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};
 
 /// An attempt other than the one that counts, with the file contents loaded so far.
 pub struct OtherAttempt {
-    pub(super) work: Remote<Work>,
-    pub(super) texts: BTreeMap<String, FileText>,
+    pub(super) work: Live<Attempt>,
+    texts: BTreeMap<String, FileText>,
+    /// The id of the file that is being loaded, and its ticket.
+    loading: Option<(String, Ticket<FileText>)>,
     attempt: u32,
+}
+
+impl OtherAttempt {
+    /// Stores a file that has arrived, and asks for the first one that is still missing.
+    pub(super) fn load_next_file(&mut self, cx: &mut Cx<'_>) {
+        if let Some((file_id, ticket)) = &mut self.loading {
+            let Some(result) = ticket.take() else { return };
+            self.texts.insert(file_id.clone(), result.unwrap_or_else(FileText::Failed));
+        }
+        let mut files = self.work.value().into_iter().flat_map(Work::shown_files);
+        let missing = files.find(|file| !self.texts.contains_key(&file.file_id));
+        self.loading = missing.map(|file| (file.file_id.clone(), cx.fetch(FileContent { file: file.clone() })));
+    }
 }
 
 impl GradingScreen {
     /// Returns the attempt being viewed, which may not be the attempt that counts.
     pub(super) fn viewed_attempt<'a>(&'a self, model: &'a Model) -> Option<&'a Remote<Work>> {
-        self.other_attempt.as_ref().map(|other| &other.work).or_else(|| model.grading.work(&self.work_ref()))
+        self.other_attempt.as_ref().map(|other| other.work.remote()).or_else(|| model.grading.work(&self.work_ref()))
     }
 
     /// Returns the contents of a file in the attempt being viewed, if loaded.
@@ -59,16 +75,15 @@ impl GradingScreen {
     }
 
     /// Switches to the previous attempt, wrapping around from the first to the latest.
-    pub(super) fn cycle_attempt(&mut self, cx: &mut Cx<'_>) {
-        let Some(work) = self.work(cx.model) else { return };
+    pub(super) fn cycle_attempt(&mut self, model: &Model) {
+        let Some(work) = self.work(model) else { return };
         let (counted, latest) = (work.submission.attempt, work.attempts);
         let current = self.other_attempt.as_ref().map_or(counted, |other| other.attempt);
         let attempt = if current > 1 { current - 1 } else { latest };
         self.reset_view();
         self.other_attempt = (attempt != counted).then(|| {
-            let mut work = Remote::default();
-            work.start(cx.request(Effect::Read(Read::Work(self.work_ref(), attempt))));
-            OtherAttempt { work, texts: BTreeMap::new(), attempt }
+            let work = Live::new(Attempt { work_ref: self.work_ref(), number: attempt });
+            OtherAttempt { work, texts: BTreeMap::new(), loading: None, attempt }
         });
     }
 }

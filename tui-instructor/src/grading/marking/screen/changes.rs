@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 
 use crossterm::event::MouseEvent;
-use lectern_tui_kit::action::{Action, REFRESH, Scope};
-use lectern_tui_kit::remote::{Remote, RequestId};
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::scroll::Scroll;
@@ -12,11 +12,10 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use crate::app::effects::{Effect, Message, Read};
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
 use crate::grading::marking::keys::{ATTEMPT_CHANGES_SCOPE, EARLIER_ATTEMPT};
-use crate::grading::submissions::diff::{Base, Diff};
+use crate::grading::submissions::diff::{Base, Changes, Diff};
 
 /// The kind of a row, which decides its style.
 #[derive(Clone, Copy)]
@@ -36,8 +35,7 @@ pub struct ChangesScreen {
     work_ref: WorkRef,
     student_name: String,
     attempt: u32,
-    base: Base,
-    diff: Remote<Diff>,
+    diff: Live<Changes>,
     /// The wrapped rows, and the width that they were wrapped to.
     rows: RefCell<Option<(u16, Vec<Row>)>>,
     scroll: Scroll,
@@ -46,13 +44,8 @@ pub struct ChangesScreen {
 impl ChangesScreen {
     /// Creates the screen that compares `attempt` with the attempt before it.
     pub fn new(work_ref: WorkRef, student_name: String, attempt: u32) -> Self {
-        let (diff, rows, scroll) = (Remote::default(), RefCell::default(), Scroll::default());
-        Self { work_ref, student_name, attempt, base: Base::Before(attempt), diff, rows, scroll }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_>) {
-        self.diff = Remote::default();
-        self.diff.start(cx.request(Effect::Read(Read::Diff(self.work_ref.clone(), self.base, self.attempt))));
+        let diff = Live::new(Changes { work_ref: work_ref.clone(), base: Base::Before(attempt), to: attempt });
+        Self { work_ref, student_name, attempt, diff, rows: RefCell::default(), scroll: Scroll::default() }
     }
 }
 
@@ -65,21 +58,18 @@ impl Screen<Instructor> for ChangesScreen {
         "changes".into()
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        vec![&mut self.diff]
     }
 
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        match *action {
-            EARLIER_ATTEMPT => {
-                let from = self.diff.value().map(|diff| diff.from).filter(|from| *from > 1);
-                self.base = Base::Before(from.unwrap_or(self.attempt));
-                self.scroll.to_start();
-            }
-            REFRESH => {}
-            _ => return self.scroll.act(action),
+    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
+        if *action != EARLIER_ATTEMPT {
+            return self.scroll.act(action);
         }
-        self.load(cx);
+        let from = self.diff.value().map(|diff| diff.from).filter(|from| *from > 1);
+        let base = Base::Before(from.unwrap_or(self.attempt));
+        self.diff = Live::new(Changes { work_ref: self.work_ref.clone(), base, to: self.attempt });
+        self.scroll.to_start();
         true
     }
 
@@ -87,16 +77,15 @@ impl Screen<Instructor> for ChangesScreen {
         self.scroll.mouse(event);
     }
 
-    fn received(&mut self, request: RequestId, message: Message, _cx: &mut Cx<'_>) {
-        if let Message::Diff(result) = message {
-            self.diff.finish(request, result);
-            self.rows.take();
-        }
+    fn answered(&mut self, _cx: &mut Cx<'_>) {
+        self.rows.take();
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Changes by {}", self.student_name), true);
-        let Some(inner) = placeholders::draw_load_state(&self.diff, "the changes", inner, canvas) else { return };
+        let Some(inner) = placeholders::draw_load_state(self.diff.remote(), "the changes", inner, canvas) else {
+            return;
+        };
         let Some(diff) = self.diff.value() else { return };
         let theme = canvas.ctx.theme;
         let body = canvas.header(inner, [Line::styled(diff.summary(), theme.title)]);

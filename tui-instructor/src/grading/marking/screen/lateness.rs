@@ -10,10 +10,10 @@ use ratatui::text::Line;
 
 use super::GradingScreen;
 use crate::app::model::{Model, WorkRef};
-use crate::app::program;
 use crate::app::program::Cx;
 use crate::courses::course::form::zone_of;
-use crate::grading::grades::command::EXCUSED_NOTE;
+use crate::grading::grades::EXCUSED_NOTE;
+use crate::grading::marking::effects::persist_drafts;
 
 impl GradingScreen {
     /// Returns the reason why the late deduction can't be waived, if any.
@@ -29,7 +29,7 @@ impl GradingScreen {
     pub(super) fn toggle_waived(&self, cx: &mut Cx<'_>) {
         let work_ref = self.work_ref();
         cx.model.grading.toggle_waived(&work_ref);
-        program::persist_drafts(&self.hw, cx);
+        persist_drafts(&self.hw, cx);
         let is_waived = cx.model.grading.is_waived(&work_ref);
         let notice = if is_waived { "Nothing is deducted for lateness." } else { "The late policy applies again." };
         cx.toast(Tone::Plain, notice);

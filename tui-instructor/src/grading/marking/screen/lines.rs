@@ -10,10 +10,10 @@ use lectern_tui_kit::text;
 
 use super::GradingScreen;
 use super::parts::{self, Note, Part};
-use crate::app::effects::FileText;
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::Cx;
 use crate::grading::marking::line_comments::LineRef;
+use crate::grading::marking::work::FileText;
 
 /// The number of lines by which the Page Up and Page Down keys move the selection.
 const PAGE_LINES: usize = 10;

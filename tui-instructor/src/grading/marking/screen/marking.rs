@@ -5,9 +5,10 @@ use lectern_proto::v1::{self, Criterion};
 use lectern_tui_kit::screen::Tone;
 
 use super::GradingScreen;
-use crate::app::effects::{Effect, Read};
+use crate::app::effects::Effect;
 use crate::app::model::{Model, WorkRef};
 use crate::app::program::Cx;
+use crate::grading::marking::loading;
 
 /// Once the grading hold is this old, the next key press renews it. This is half of the hold's lifetime on the server.
 const RENEW_HOLD_AFTER_MS: i64 = 5 * 60 * 1000;
@@ -155,7 +156,7 @@ impl GradingScreen {
     /// Reloads the submission's rubric scores, to show changes made by other graders.
     pub(super) fn load_marks(&self, cx: &mut Cx<'_>) {
         if self.rubric(cx.model).is_some() {
-            cx.run(Effect::Read(Read::Marks(self.work_ref())));
+            loading::load_marks(self.work_ref(), cx);
         }
     }
 

@@ -26,10 +26,10 @@ use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_text::format::points;
 use lectern_tui_kit::action::{Action, BACK, REFRESH, Scope};
-use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::live_query::LiveQuery;
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::operation::{Live, LiveData, Query as _};
 use lectern_tui_kit::program::{KitAnswer, concerns};
-use lectern_tui_kit::remote::{Failure, Remote, RequestId};
+use lectern_tui_kit::remote::{Remote, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone};
 use lectern_tui_kit::shared::{self, material};
@@ -38,11 +38,11 @@ use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 
-use crate::app::effects::{Effect, Message, Read, Work};
+use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model, WorkRef};
-use crate::app::program;
 use crate::app::program::{Cx, Instructor};
 use crate::grading::comments::screen::{ChosenComment, Comments};
+use crate::grading::marking::effects::persist_drafts;
 use crate::grading::marking::grading_session::GradeState;
 use crate::grading::marking::keys::{
     ATTEMPTS, COMMENT, EDIT_FEEDBACK, FEEDBACK, FULL_POINTS, FULL_POINTS_FOR_REST, GRADE_BY_CRITERION,
@@ -51,7 +51,11 @@ use crate::grading::marking::keys::{
     SHOW_CHANGES, STUDENTS, SWITCH_PANEL, WAIVE,
 };
 use crate::grading::marking::line_comments::LineRef;
+use crate::grading::marking::loading;
 use crate::grading::marking::save::GradeInput;
+use crate::grading::marking::work::Work;
+use crate::grading::submissions::Submissions;
+use crate::results::policy;
 use crate::ui::labels;
 use attempts::OtherAttempt;
 use marking::Marking;
@@ -97,7 +101,8 @@ pub struct GradingScreen {
     line_comment_edit: Option<(LineRef, Option<v1::LineComment>)>,
     /// A comment picked from the comment library, waiting to be inserted into the feedback.
     comment_to_insert: ChosenComment,
-    submissions_query: LiveQuery<()>,
+    /// Has no query until the cached list is missing or out of date.
+    submissions: Live<Submissions>,
     download_request: Option<RequestId>,
     revert_request: RequestId,
     /// The open dialog that asks to confirm a score above the maximum, and the action to perform once the user
@@ -130,7 +135,7 @@ impl GradingScreen {
             selected_line: None,
             line_comment_edit: None,
             comment_to_insert: ChosenComment::default(),
-            submissions_query: LiveQuery::default(),
+            submissions: Live::default(),
             download_request: None,
             revert_request: RequestId::default(),
             extra_credit_question: None,
@@ -155,7 +160,7 @@ impl GradingScreen {
         let ahead = self.student_index..=self.student_index + PREFETCH_COUNT;
         for index in ahead.chain(self.student_index.checked_sub(1)) {
             if let Some(work_ref) = self.work_ref_at(index) {
-                program::ensure_work_loaded(&work_ref, cx);
+                loading::ensure_work_loaded(&work_ref, cx);
             }
         }
     }
@@ -259,7 +264,7 @@ impl GradingScreen {
             }
             (None, None) => cx.model.grading.type_feedback(&work_ref, text, &self.edit_base),
         }
-        program::persist_drafts(&self.hw, cx);
+        persist_drafts(&self.hw, cx);
     }
 
     fn stop_writing(&mut self, cx: &mut Cx<'_>) {
@@ -267,7 +272,7 @@ impl GradingScreen {
             self.sync_feedback(cx);
             self.marking.comment_on = None;
             self.send_line_comment(cx);
-            program::persist_drafts(&self.hw, cx);
+            persist_drafts(&self.hw, cx);
         }
     }
 
@@ -298,27 +303,9 @@ impl GradingScreen {
         }
     }
 
-    fn load_submissions(&mut self, cx: &mut Cx<'_>) {
-        self.submissions_query.load(cx, Effect::Read(Read::Submissions(self.hw.clone())));
-    }
-
-    fn on_submissions_loaded(
-        &mut self,
-        request: RequestId,
-        result: Result<Vec<v1::SubmissionSummary>, Failure>,
-        cx: &mut Cx<'_>,
-    ) {
-        let (status, rows) = match result {
-            Ok(rows) => (Ok(()), Some(rows)),
-            Err(failure) => (Err(failure), None),
-        };
-        if self.submissions_query.finish(request, status)
-            && let Some(mut rows) = rows
-        {
-            cx.model.set_submissions(&self.hw, &mut rows);
-        }
-        if self.submissions_query.is_stale() {
-            self.load_submissions(cx);
+    fn load_submissions(&mut self) {
+        if self.submissions.query().is_none() {
+            self.submissions.set(Submissions { hw: self.hw.clone() });
         }
     }
 
@@ -371,14 +358,14 @@ impl Screen<Instructor> for GradingScreen {
     fn opened(&mut self, cx: &mut Cx<'_>) {
         self.course_id = cx.model.course_id(&self.hw.course).map(ToOwned::to_owned);
         cx.run(Effect::LoadDrafts { username: cx.model.account.username.clone(), hw: self.hw.clone() });
-        cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
+        loading::load_rubric(&self.hw, cx);
         // If this screen was opened from the submission list, the submissions and the policy are already cached. If the
         // screen was opened from the gradebook, that data may be missing.
         if !cx.model.cache.submissions.contains_key(&self.hw) {
-            self.load_submissions(cx);
+            self.load_submissions();
         }
         if !cx.model.cache.policies.contains_key(&self.hw.course) {
-            cx.run(Effect::Read(Read::Policy(self.hw.course.clone())));
+            policy::load(&self.hw.course, cx);
         }
         // Change events were missed while this screen was closed.
         self.reload_work(cx);
@@ -422,7 +409,7 @@ impl Screen<Instructor> for GradingScreen {
             SELECT_LINE => self.toggle_line_selection(),
             SAVED_COMMENTS => {
                 let draft = if self.writing { self.feedback.text() } else { String::new() };
-                cx.push(ListingScreen::new(Comments::new(
+                cx.push(ListScreen::new(Comments::new(
                     &self.hw.course,
                     draft,
                     ChosenComment::clone(&self.comment_to_insert),
@@ -446,7 +433,7 @@ impl Screen<Instructor> for GradingScreen {
                     Some(_) if *action == FULL_POINTS => self.award_full_to_selected(cx),
                     Some(_) => self.award_full_to_unscored(cx),
                 }
-                program::persist_drafts(&self.hw, cx);
+                persist_drafts(&self.hw, cx);
             }
             REVERT => {
                 self.revert_request = cx.confirm(Confirm {
@@ -455,7 +442,7 @@ impl Screen<Instructor> for GradingScreen {
                     yes: "undo".into(),
                 });
             }
-            ATTEMPTS => self.cycle_attempt(cx),
+            ATTEMPTS => self.cycle_attempt(cx.model),
             SHOW_CHANGES => self.show_changes(cx),
             NEXT_PART => self.cycle_part(1, cx.model),
             PREVIOUS_PART => self.cycle_part(-1, cx.model),
@@ -499,7 +486,7 @@ impl Screen<Instructor> for GradingScreen {
                 false if self.rubric(cx.model).is_some() => self.handle_rubric_key(key, cx),
                 false => self.type_score(key, cx),
             }
-            return program::persist_drafts(&self.hw, cx);
+            return persist_drafts(&self.hw, cx);
         }
         if self.feedback.key(key) == Outcome::Left {
             return self.stop_writing(cx);
@@ -524,29 +511,31 @@ impl Screen<Instructor> for GradingScreen {
         }
     }
 
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
+        let mut queries: Vec<&mut dyn LiveData<Instructor>> = vec![&mut self.submissions];
+        if let Some(other) = &mut self.other_attempt {
+            queries.push(&mut other.work);
+        }
+        queries
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        if let Some(rows) = self.submissions.arrived() {
+            cx.model.set_submissions(&self.hw, &mut rows.clone());
+        }
+        if let Some(other) = &mut self.other_attempt {
+            other.load_next_file(cx);
+        }
+    }
+
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Submissions(_, result) => self.on_submissions_loaded(request, result, cx),
-            Message::Work(_, result) => {
-                if let Some(other) = &mut self.other_attempt {
-                    other.work.finish(request, result);
-                }
+        if let Message::Shared(shared::Message::Material(material::Message::Saved(result))) = message
+            && self.download_request.take_if(|asked| *asked == request).is_some()
+        {
+            match result {
+                Ok(path) => drop(cx.kit(KitWork::Open(path))),
+                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
             }
-            Message::FileText(file_id, text) => {
-                if let Some(other) = &mut self.other_attempt {
-                    other.texts.insert(file_id, text);
-                }
-            }
-            Message::Shared(shared::Message::Material(material::Message::Saved(result)))
-                if self.download_request == Some(request) =>
-            {
-                self.download_request = None;
-                match result {
-                    Ok(path) => drop(cx.kit(KitWork::Open(path))),
-                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-                }
-            }
-            _ => {}
         }
     }
 
@@ -584,13 +573,13 @@ impl Screen<Instructor> for GradingScreen {
         }
         if concerns(change, id, &[v1::EventKind::Rubric]) {
             self.pin_criterion(cx.model);
-            cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
+            loading::load_rubric(&self.hw, cx);
         }
         if concerns(change, id, &[v1::EventKind::GradingHold]) {
-            cx.run(Effect::Read(Read::Holds(self.hw.clone())));
+            loading::load_holds(&self.hw, cx);
         }
-        if concerns(change, id, &[v1::EventKind::Submission, v1::EventKind::Grade]) {
-            self.load_submissions(cx);
+        if concerns(change, id, Submissions::EVENTS) {
+            self.load_submissions();
         }
     }
 
@@ -601,7 +590,7 @@ impl Screen<Instructor> for GradingScreen {
         if request == self.revert_request {
             let work_ref = self.work_ref();
             cx.model.grading.discard(&work_ref);
-            program::persist_drafts(&self.hw, cx);
+            persist_drafts(&self.hw, cx);
         }
     }
 

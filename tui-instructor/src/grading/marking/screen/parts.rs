@@ -7,7 +7,7 @@ use std::rc::Rc;
 use lectern_tui_kit::code::{self, Kind};
 use lectern_tui_kit::text;
 
-use crate::app::effects::Work;
+use crate::grading::marking::work::Work;
 
 /// A part of a submission, shown as a tab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

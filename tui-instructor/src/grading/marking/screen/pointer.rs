@@ -7,8 +7,8 @@ use ratatui::layout::{Position, Rect};
 use super::GradingScreen;
 use super::marking::Focus;
 use crate::app::model::Model;
-use crate::app::program;
 use crate::app::program::Cx;
+use crate::grading::marking::effects::persist_drafts;
 use crate::grading::marking::keys::SAVE;
 
 /// Something that the user can click.
@@ -77,7 +77,7 @@ impl GradingScreen {
                 };
                 let (sheet, attempt) = cx.model.grading.edit_sheet(&self.work_ref());
                 sheet.toggle(&criterion, &criterion.levels[at].key, attempt);
-                program::persist_drafts(&self.hw, cx);
+                persist_drafts(&self.hw, cx);
             }
             Target::Feedback => self.start_writing(None, cx),
             Target::Student(at) => {

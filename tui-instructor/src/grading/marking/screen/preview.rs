@@ -13,11 +13,12 @@ use ratatui::text::{Line, Span};
 
 use super::parts::{self, Part, Row, RowCache};
 use super::view::{submission_time_line, tabs};
-use crate::app::effects::{Effect, FileText, Work};
+use crate::app::effects::Effect;
 use crate::app::model::{Model, WorkRef};
-use crate::app::program;
 use crate::app::program::Cx;
+use crate::grading::marking::loading;
 use crate::grading::marking::sheet::Sheet;
+use crate::grading::marking::work::{FileText, Work};
 
 /// The width that the submission list needs next to the preview.
 const MIN_LIST_WIDTH: u16 = 72;
@@ -40,7 +41,7 @@ impl Default for Preview {
 impl Preview {
     /// Handles a change of selection. Loading is debounced, so scrolling past a submission sends no request.
     pub fn select(&mut self, work_ref: Option<WorkRef>, cx: &mut Cx<'_>) {
-        let is_wanted = |work_ref: &WorkRef| cx.model.grading.load_effect(work_ref).is_some();
+        let is_wanted = |work_ref: &WorkRef| cx.model.grading.needs_load(work_ref);
         if self.is_visible.get() && self.debounce.is_none() && work_ref.as_ref().is_some_and(is_wanted) {
             self.debounce = Some((cx.request(Effect::Pause), work_ref));
         }
@@ -57,7 +58,7 @@ impl Preview {
     pub fn on_debounce_elapsed(&mut self, request: RequestId, work_ref: Option<WorkRef>, cx: &mut Cx<'_>) {
         let Some((_, before)) = self.debounce.take_if(|(timer, _)| *timer == request) else { return };
         match &work_ref {
-            Some(selected) if before == work_ref => program::ensure_work_loaded(selected, cx),
+            Some(selected) if before == work_ref => loading::ensure_work_loaded(selected, cx),
             _ => self.select(work_ref, cx),
         }
     }

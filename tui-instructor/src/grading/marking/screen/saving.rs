@@ -5,14 +5,15 @@ use lectern_tui_kit::action::{Action, BACK};
 use lectern_tui_kit::screen::{Screen as _, Tone};
 
 use super::{GradingScreen, labels};
-use crate::app::effects::{Effect, Read};
+use crate::app::effects::Effect;
 use crate::app::model::Model;
-use crate::app::program;
 use crate::app::program::Cx;
+use crate::grading::marking::effects::persist_drafts;
 use crate::grading::marking::grading_session::GradeState;
 use crate::grading::marking::keys::{
     NEXT, NEXT_FROM_TEXT, NEXT_UNGRADED, PREVIOUS, PREVIOUS_FROM_TEXT, SAVE, STUDENTS,
 };
+use crate::grading::marking::loading;
 
 impl GradingScreen {
     /// Sends the entered grade to the server. Incomplete input is kept as an unsaved draft.
@@ -32,9 +33,9 @@ impl GradingScreen {
         }
         if !cx.model.grading.is_rubric_loaded(&self.hw) {
             // The rubric couldn't be loaded while the server was unreachable, so try again.
-            cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
+            loading::load_rubric(&self.hw, cx);
         }
-        program::persist_drafts(&self.hw, cx);
+        persist_drafts(&self.hw, cx);
     }
 
     /// Saves the entered grade when the user leaves a submission. A rejected grade is only resent if the user saves it

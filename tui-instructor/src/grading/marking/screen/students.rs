@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::text;
@@ -14,7 +13,6 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::app::effects::Message;
 use crate::app::model::{AssignmentRef, Model, WorkRef};
 use crate::app::program::{Cx, Instructor};
 use crate::grading::marking::grading_session::{GradeState, GradingSession};
@@ -111,8 +109,6 @@ impl Screen<Instructor> for StudentsScreen {
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.table)
     }
-
-    fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn changed(&mut self, _change: &lectern_client::WatchItem, cx: &mut Cx<'_>) {
         self.refresh_rows(&cx.model.grading);

@@ -5,8 +5,8 @@ use lectern_tui_kit::screen::Tone;
 
 use super::GradingScreen;
 use crate::app::model::Model;
-use crate::app::program;
 use crate::app::program::Cx;
+use crate::grading::marking::effects::persist_drafts;
 
 impl GradingScreen {
     /// Returns whether this student gets an individual grade, or `None` if the submission has no other team members.
@@ -28,7 +28,7 @@ impl GradingScreen {
     pub(super) fn toggle_individual_grade(&self, cx: &mut Cx<'_>) {
         let work_ref = self.work_ref();
         cx.model.grading.toggle_individual(&work_ref);
-        program::persist_drafts(&self.hw, cx);
+        persist_drafts(&self.hw, cx);
         let notice = if cx.model.grading.is_individual(&work_ref) {
             format!("This grade is only for {}. Other members keep theirs.", self.student_name())
         } else {

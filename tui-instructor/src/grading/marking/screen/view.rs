@@ -15,10 +15,10 @@ use super::parts::{self, Part, Row};
 use super::pointer::Target;
 use super::students::{self, grade_status, status_counts_line, status_style, status_symbol};
 use super::{GradingScreen, labels};
-use crate::app::effects::{FileText, MAX_SHOWN_FILES, Work};
 use crate::app::model::{Model, WorkRef};
 use crate::grading::marking::grading_session::GradeState;
 use crate::grading::marking::save::SaveState;
+use crate::grading::marking::work::{FileText, MAX_SHOWN_FILES, Work};
 use crate::ui::names;
 
 /// The minimum width for showing panes side by side. Narrower screens stack them.

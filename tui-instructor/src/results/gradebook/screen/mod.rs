@@ -5,31 +5,32 @@ mod rows;
 mod typing;
 
 use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_cli::grading::explanation;
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN, REFRESH, Scope};
-use lectern_tui_kit::confirmed_change::ConfirmedChange;
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::operation::{Live, LiveData as _, Ticket};
 use lectern_tui_kit::program::concerns;
-use lectern_tui_kit::remote::{Remote, RequestId};
+use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{Screen, Unsaved};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::statistics::StatisticsScreen;
-use crate::app::effects;
-use crate::app::effects::{Effect, Message, Read};
+use super::{GradebookCsv, ScoresCsv, form};
+use crate::app::Job;
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
 use crate::assignments::assignment;
 use crate::assignments::assignment::batch;
 use crate::deadlines::extensions;
 use crate::grading::bulk;
-use crate::grading::bulk::screen::ChangesScreen;
+use crate::grading::grades::Scores;
 use crate::grading::marking::screen::GradingScreen;
-use crate::legacy::form;
 use crate::legacy::listing::screen_of;
 use crate::people::student::screen::StudentScreen;
 use crate::results::final_grades;
@@ -41,9 +42,12 @@ use crate::results::gradebook::keys::{
     GRADEBOOK_SCOPE, GROUPS, IMPORT_GRADES, RECALCULATE, REGISTRAR, STATISTICS, TYPE_SCORES,
 };
 use crate::results::groups::screen::Groups;
+use crate::rule_change::Reviewed;
 use crate::ui::detail::DetailScreen;
 use crate::ui::grid::{Grid, GridColumn, GridRow};
 use crate::ui::keys::{EXCUSE, EXPLAIN_GRADE, OVERRIDE, SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
+use crate::ui::private_files::save_as;
+use crate::ui::records::GradebookPage;
 use crate::ui::table_file::Export;
 use crate::ui::{labels, names};
 use pages::{Pages, Reload};
@@ -60,13 +64,13 @@ pub struct GradebookSection {
     pages: Pages,
     /// The index of the most recently requested page.
     requested_page: usize,
-    reading: Remote<()>,
-    exporting: Option<RequestId>,
-    recalculation: ConfirmedChange<effects::Change>,
+    /// The page that was requested last. It is not among the screen's `queries`, because `pages` decides what to reload.
+    page: Live<GradebookPage>,
+    exporting: Ticket<()>,
+    recalculation: Ticket<()>,
     /// The short names of assignments that don't count towards the course grade. If groups are weighted, these are the
     /// assignments without a group.
     uncounted: Vec<String>,
-    extension_lookup: extensions::screen::ExtensionLoader,
     typing: Typing,
 }
 
@@ -80,11 +84,10 @@ impl GradebookSection {
             grid: Grid::default(),
             pages: Pages::default(),
             requested_page: 0,
-            reading: Remote::default(),
-            exporting: None,
-            recalculation: ConfirmedChange::default(),
+            page: Live::default(),
+            exporting: Ticket::default(),
+            recalculation: Ticket::default(),
             uncounted: Vec::new(),
-            extension_lookup: extensions::screen::ExtensionLoader::default(),
             typing: Typing::default(),
         }
     }
@@ -96,12 +99,12 @@ impl GradebookSection {
 
     /// Requests the next page that needs loading. Only one request is in flight at a time.
     fn load_next_page(&mut self, cx: &mut Cx<'_>) {
-        if self.reading.is_loading() {
+        if self.page.remote().is_loading() {
             return;
         }
-        if let Some((page, page_token)) = self.pages.next_to_load(self.grid.on_screen()) {
-            let course = self.course.clone();
-            self.reading.start(cx.request(Effect::Read(Read::Gradebook(course, page_token))));
+        if let Some((page, token)) = self.pages.next_to_load(self.grid.on_screen()) {
+            self.page.set(GradebookPage { course: self.course.clone(), token });
+            self.page.poll(cx);
             self.requested_page = page;
         }
     }
@@ -197,13 +200,13 @@ impl GradebookSection {
     }
 
     /// Starts giving the selected students an extension for the selected assignment.
-    fn grant_extension(&mut self, cx: &mut Cx<'_>) {
+    fn grant_extension(&self, cx: &mut Cx<'_>) {
         let Some(assignment) = self.selected_assignment().map(|column| column.slug.clone()) else { return };
         let mut students = self.selected_students();
         if students.len() > 1 {
             cx.push(batch::more_time(&self.course, vec![assignment], students));
         } else if let Some(student) = students.pop() {
-            self.extension_lookup.load(AssignmentRef { course: self.course.clone(), assignment }, student, cx);
+            extensions::form::open(AssignmentRef { course: self.course.clone(), assignment }, student, cx);
         }
     }
 
@@ -218,6 +221,31 @@ impl GradebookSection {
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
         cx.push(GradingScreen::new(hw, column.points_possible, students, index));
     }
+
+    /// Returns the job that fetches the gradebook's file, and opens the form for saving it.
+    fn export(&self) -> Job {
+        let name = format!("gradebook-{}.csv", self.course);
+        let warning = "Final Score and Final Grade count future work as 0. Use Current Score.";
+        let warning = self.grid.rows().iter().any(|row| !row.is_final).then(|| warning.into());
+        Job::query(GradebookCsv { course: self.course.clone() }, move |csv, cx| {
+            cx.push(save_as("Save the gradebook", &name, Export::Gradebook, csv, warning));
+        })
+    }
+}
+
+fn export_scores(hw: AssignmentRef) -> Job {
+    Job::query(ScoresCsv { hw: hw.clone() }, move |csv, cx| {
+        let name = format!("{}-{}.csv", hw.course, hw.assignment);
+        cx.push(save_as(&format!("Save the scores of {}", hw.assignment), &name, Export::Scores, csv, None));
+    })
+}
+
+fn explain_scores(course: &str, user: &str) -> Job {
+    let title = format!("Scores of {user}");
+    Job::query(Scores { course: course.into(), assignment: String::new(), user: user.into() }, move |scores, cx| {
+        let body = if scores.is_empty() { "No scores yet.".into() } else { explanation::describe_all(&scores) };
+        cx.push(DetailScreen::new(&title, Vec::new(), body));
+    })
 }
 
 impl Screen<Instructor> for GradebookSection {
@@ -231,9 +259,9 @@ impl Screen<Instructor> for GradebookSection {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            EXPORT | REGISTRAR if self.exporting.is_some() => Some("The export is being fetched.".into()),
+            EXPORT | REGISTRAR if self.exporting.is_running() => Some("The export is being fetched.".into()),
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
-            RECALCULATE if self.recalculation.is_under_way() => Some("The grades are being recalculated.".into()),
+            RECALCULATE if self.recalculation.is_running() => Some("The grades are being recalculated.".into()),
             TYPE_SCORES if self.columns.is_empty() => Some("No assignment is published yet.".into()),
             SECTION_FILTER if self.grid.section().is_none() && !self.grid.has_sections() => {
                 Some("All students are in one section.".into())
@@ -256,7 +284,7 @@ impl Screen<Instructor> for GradebookSection {
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
         if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
-            self.reading = Remote::known(());
+            self.page.put(page.clone());
             self.insert_page(page.clone(), cx.model);
         }
         self.load_next_page(cx);
@@ -277,27 +305,27 @@ impl Screen<Instructor> for GradebookSection {
                     cx.push(batch::excuse(&self.course, vec![column.slug.clone()], &self.selected_students(), ""));
                 }
             }
-            EXPORT => self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone())))),
-            REGISTRAR => self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone())))),
+            EXPORT => self.exporting = cx.start(self.export()),
+            REGISTRAR => self.exporting = final_grades::screen::export(&self.course, cx),
             FINAL_GRADES => cx.push(FinalGradesScreen::new(&self.course)),
             EXPLAIN_SCORES => {
                 if let Some(row) = self.grid.selected() {
-                    cx.request(Effect::Read(Read::Scores(self.course.clone(), row.key().to_owned())));
+                    cx.start(explain_scores(&self.course, row.key()));
                 }
             }
             RECALCULATE => {
                 let request = v1::RecalculateGradesRequest { course: self.course.clone(), ..Default::default() };
-                self.recalculation.send(effects::Change::RecalculateGrades(request), cx);
+                self.recalculation = cx.start(Job::save(Reviewed(request)).saying("Grades recalculated."));
             }
             IMPORT_GRADES => cx.push(bulk::screen::import(&self.course)),
-            EXPORT_LIKE => cx.push(bulk::screen::export_like(&self.course)),
+            EXPORT_LIKE => cx.push(form::export_like(&self.course)),
             EXPORT_SCORES => {
                 if let Some(column) = self.selected_assignment() {
                     let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
-                    cx.request(Effect::Read(Read::ScoresCsv(hw)));
+                    cx.start(export_scores(hw));
                 }
             }
-            CHANGES => cx.push(ChangesScreen::new(&self.course)),
+            CHANGES => cx.push(bulk::screen::changes(&self.course)),
             CURVE => {
                 if let Some(column) = self.selected_assignment() {
                     let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
@@ -305,7 +333,7 @@ impl Screen<Instructor> for GradebookSection {
                 }
             }
             GROUPS => cx.push(screen_of(Groups { course: self.course.clone() })),
-            FORMULAS => cx.push(screen_of(Formulas { course: self.course.clone() })),
+            FORMULAS => cx.push(ListScreen::new(Formulas::new(&self.course))),
             EXPLAIN_GRADE => {
                 if let Some(student) = self.grid.selected().and_then(|row| row.student.as_ref()) {
                     cx.push(CourseGradeScreen::new(&self.course, student));
@@ -318,8 +346,8 @@ impl Screen<Instructor> for GradebookSection {
                     let index = self.grid.rows().iter().position(|it| it.key() == row.key()).unwrap_or(0);
                     let (student, total) =
                         (row.student.clone().unwrap_or_default(), row.total.clone().unwrap_or_default());
-                    let reload = Read::Gradebook(self.course.clone(), self.pages.token_of(index).to_owned());
-                    cx.push(final_grades::form::form(&self.course, student, &total, reload));
+                    let page_token = Some(self.pages.token_of(index).to_owned());
+                    cx.push(final_grades::form::form(&self.course, student, &total, page_token));
                 }
             }
             REFRESH => self.expire(Reload::Now, cx),
@@ -374,62 +402,17 @@ impl Screen<Instructor> for GradebookSection {
         self.load_next_page(cx);
     }
 
-    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
-        match message {
-            Message::Gradebook(Ok(page)) => {
-                if self.reading.finish(request, Ok(())) {
-                    if self.requested_page == 0 {
-                        cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
-                    }
-                    self.insert_page(page, cx.model);
-                    self.load_next_page(cx);
-                }
-            }
-            Message::Gradebook(Err(failure)) => {
-                if self.reading.finish(request, Err(failure)) {
-                    self.pages.mark_failed(self.requested_page);
-                }
-            }
-            Message::Scores(user, Ok(scores)) => {
-                let body = if scores.is_empty() {
-                    "No scores yet.".into()
-                } else {
-                    lectern_cli::grading::explanation::describe_all(&scores)
-                };
-                cx.push(DetailScreen::new(&format!("Scores of {user}"), Vec::new(), body));
-            }
-            Message::Scores(_, Err(failure)) | Message::ScoresCsv(Err(failure)) => {
-                cx.toast(Tone::Bad, failure.sentence());
-            }
-            Message::Changed(result) => {
-                self.finish_score(request, &result, cx);
-                if self.recalculation.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, "Grades recalculated.");
-                }
-            }
-            Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
-            Message::ScoresCsv(Ok((slug, csv))) => {
-                let name = format!("{}-{slug}.csv", self.course);
-                cx.push(form::save_as(&format!("Save the scores of {slug}"), &name, Export::Scores, csv));
-            }
-            Message::GradebookCsv(result) if self.exporting == Some(request) => {
-                self.exporting = None;
-                match result {
-                    Ok(bytes) => {
-                        let name = format!("gradebook-{}.csv", self.course);
-                        let warning = "Final Score and Final Grade count future work as 0. Use Current Score.";
-                        let warning = self.grid.rows().iter().any(|row| !row.is_final).then(|| warning.into());
-                        cx.push(form::save_as("Save the gradebook", &name, Export::Gradebook, bytes).warning(warning));
-                    }
-                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-                }
-            }
-            Message::FinalGrades(result) if self.exporting == Some(request) => {
-                self.exporting = None;
-                final_grades::screen::save(&self.course, result, cx);
-            }
-            _ => {}
+    fn answered(&mut self, cx: &mut Cx<'_>) {
+        self.finish_scores(cx);
+        if !self.page.poll(cx) {
+            return;
         }
+        let Some(page) = self.page.arrived().cloned() else { return self.pages.mark_failed(self.requested_page) };
+        if self.requested_page == 0 {
+            cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
+        }
+        self.insert_page(page, cx.model);
+        self.load_next_page(cx);
     }
 
     fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_>) {
@@ -444,15 +427,18 @@ impl Screen<Instructor> for GradebookSection {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &self.heading(), true);
-        let Some(content_area) = placeholders::draw_load_state(&self.reading, "the gradebook", inner, canvas) else {
+        let Some(content_area) = placeholders::draw_load_state(self.page.remote(), "the gradebook", inner, canvas)
+        else {
             return;
         };
         let legend =
             Rect { y: content_area.bottom().saturating_sub(1), height: content_area.height.min(1), ..content_area };
-        let footer = match self.exporting {
-            Some(_) => vec!["Fetching the export".into()],
-            None if self.pages.all_loaded() => LEGEND.map(String::from).to_vec(),
-            None => vec![format!("{} loaded, more are coming", text::count(self.grid.rows().len() as u64, "student"))],
+        let footer = match (self.exporting.is_running(), self.pages.all_loaded()) {
+            (true, _) => vec!["Fetching the export".into()],
+            (false, true) => LEGEND.map(String::from).to_vec(),
+            (false, false) => {
+                vec![format!("{} loaded, more are coming", text::count(self.grid.rows().len() as u64, "student"))]
+            }
         };
         let theme = canvas.ctx.theme;
         let uncounted = self.uncounted_warning().into_iter().map(|warning| Line::styled(warning, theme.warn));

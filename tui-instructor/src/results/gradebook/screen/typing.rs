@@ -8,6 +8,7 @@ use crossterm::event::{KeyCode, KeyEvent};
 use lectern_proto::v1;
 use lectern_text::format::parse_points;
 use lectern_tui_kit::action::{Action, DOWN, UP};
+use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Tone, Unsaved};
@@ -18,15 +19,12 @@ use ratatui::layout::Rect;
 
 use super::GradebookSection;
 use super::pages::Reload;
-use crate::app::effects::{Change, Effect, Made, TypedScore};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Cx;
+use crate::results::gradebook::{SetCell, TypedScore};
 use crate::ui::grid::{CellKind, GridCell, GridRow as _};
 use crate::ui::keys::{LEFT, RIGHT};
 use crate::ui::labels;
-
-/// The reason recorded in the audit trail when the user excuses a student by typing `ex` into a cell.
-const EXCUSE_REASON: &str = "excused in the gradebook";
 
 /// The state of the gradebook's typing mode, in which the user enters scores directly into cells.
 #[derive(Default)]
@@ -60,10 +58,10 @@ struct Entry {
     target: Target,
     text: String,
     /// The request in flight, or `None` if the score was refused.
-    request: Option<RequestId>,
+    request: Option<Ticket<Option<v1::SetGradeResponse>>>,
     /// A correction that was typed while the request was in flight. It is sent once the response arrives, because it
     /// must be based on the revision in that response.
-    correction: Option<Change>,
+    correction: Option<SetCell>,
 }
 
 impl Typing {
@@ -81,26 +79,26 @@ impl Typing {
 
     /// Sends a score. If an earlier score for the same cell is still in flight, queues the new score until that request
     /// finishes.
-    fn send(&mut self, target: Target, text: String, change: Change, cx: &mut Cx<'_>) {
+    fn send(&mut self, target: Target, text: String, change: SetCell, cx: &mut Cx<'_>) {
         let is_in_flight = |entry: &&mut Entry| entry.target.work_ref == target.work_ref && entry.request.is_some();
         if let Some(entry) = self.entries.iter_mut().find(is_in_flight) {
             (entry.text, entry.correction) = (text, Some(change));
             return;
         }
-        let request = Some(cx.request(Effect::Change { key: lectern_client::new_key(), change }));
+        let request = Some(cx.apply(change));
         self.entries.retain(|entry| entry.target.work_ref != target.work_ref);
         self.entries.push(Entry { target, text, request, correction: None });
     }
 
     /// Removes `entries[at]` once its score is saved, and sends the queued correction, if any. Newer input for the same
     /// cell takes on the saved grade's revision, so that the server doesn't refuse it as a conflict.
-    fn finish(&mut self, at: usize, made: &Made, cx: &mut Cx<'_>) {
+    fn finish(&mut self, at: usize, saved: Option<&v1::SetGradeResponse>, cx: &mut Cx<'_>) {
         let Entry { target, text, mut correction, .. } = self.entries.remove(at);
-        if let Made::SetGrade(v1::SetGradeResponse { grade: Some(grade), .. }) = made {
+        if let Some(v1::SetGradeResponse { grade: Some(grade), .. }) = saved {
             if let Some(begun) = self.target.as_mut().filter(|begun| begun.work_ref == target.work_ref) {
                 begun.revision = grade.revision;
             }
-            if let Some(Change::SetScore(typed)) = &mut correction {
+            if let Some(SetCell::Score(typed)) = &mut correction {
                 typed.base_revision = grade.revision;
             }
         }
@@ -217,11 +215,9 @@ impl GradebookSection {
         let text = self.typing.text().to_lowercase().replace(',', ".");
         if let Some(target) = self.typing.target.clone().filter(|_| !text.is_empty()) {
             let change = match parse_points(&text) {
-                _ if text == "ex" => Change::Excuse {
-                    hw: target.work_ref.hw.clone(),
-                    users: vec![target.student.user_id.clone()],
-                    reason: EXCUSE_REASON.into(),
-                },
+                _ if text == "ex" => {
+                    SetCell::Excuse { hw: target.work_ref.hw.clone(), user_id: target.student.user_id.clone() }
+                }
                 Ok(score) => {
                     if let Some(message) = labels::score_too_high(score, target.points_possible) {
                         return cx.toast(Tone::Bad, message);
@@ -233,7 +229,7 @@ impl GradebookSection {
                     }
                     let (work_ref, base_revision, attempts) =
                         (target.work_ref.clone(), target.revision, target.attempts);
-                    Change::SetScore(TypedScore { work_ref, score, base_revision, attempts })
+                    SetCell::Score(TypedScore { work_ref, score, base_revision, attempts })
                 }
                 Err(_) => return cx.toast(Tone::Bad, "Type a score such as 7.5, or ex to excuse the student."),
             };
@@ -252,15 +248,21 @@ impl GradebookSection {
         }
     }
 
-    /// Handles the server's response to saving a score. Ignores responses to other requests.
-    pub(super) fn finish_score(&mut self, request: RequestId, result: &Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
-        let Some(at) = self.typing.entries.iter().position(|entry| entry.request == Some(request)) else { return };
+    /// Handles the server's responses to saving scores.
+    pub(super) fn finish_scores(&mut self, cx: &mut Cx<'_>) {
+        let take = |(at, entry): (usize, &mut Entry)| Some((at, entry.request.as_mut()?.take()?));
+        while let Some((at, result)) = self.typing.entries.iter_mut().enumerate().find_map(take) {
+            self.finish_score(at, result, cx);
+        }
+    }
+
+    fn finish_score(&mut self, at: usize, result: Result<Option<v1::SetGradeResponse>, Failure>, cx: &mut Cx<'_>) {
         let Target { work_ref, student, .. } = self.typing.entries[at].target.clone();
         let name = labels::name(Some(&student));
         match result {
-            Ok(made) => {
-                self.typing.finish(at, made, cx);
-                self.update_cell(&work_ref, &name, made, cx);
+            Ok(saved) => {
+                self.typing.finish(at, saved.as_ref(), cx);
+                self.update_cell(&work_ref, &name, saved.as_ref(), cx);
             }
             Err(failure) => {
                 self.typing.entries[at].request = None;
@@ -273,11 +275,11 @@ impl GradebookSection {
 
     /// Shows a saved score in its cell, without waiting for the gradebook page to reload. Tells the user if the student
     /// is excused, if a late penalty applies, or if teammates were graded too.
-    fn update_cell(&mut self, work_ref: &WorkRef, name: &str, made: &Made, cx: &mut Cx<'_>) {
+    fn update_cell(&mut self, work_ref: &WorkRef, name: &str, saved: Option<&v1::SetGradeResponse>, cx: &mut Cx<'_>) {
         let column = self.columns.iter().position(|column| column.slug == work_ref.hw.assignment);
         let row = self.grid.rows_mut().iter_mut().find(|row| row.key() == work_ref.user);
         let Some(cell) = row.zip(column).and_then(|(row, column)| row.cells.get_mut(column)) else { return };
-        let Made::SetGrade(v1::SetGradeResponse { grade: Some(grade), also, .. }) = made else {
+        let Some(v1::SetGradeResponse { grade: Some(grade), also, .. }) = saved else {
             cell.excused = true;
             return;
         };

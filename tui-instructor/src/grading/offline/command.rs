@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use super::sheet::Baseline;
 use super::written::{EditedFeedback, FolderFeedback, NOTHING_SAVED, read_feedback};
 use super::{FetchedState, Layout};
-use crate::grading::grades::command::EXCUSED_NOTE;
+use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::offline::args::{FeedbackCommand, UploadFeedbackArgs};
 
 /// The maximum number of students in one call.
@@ -29,7 +29,7 @@ const MAX_BATCH_TEXT_BYTES: usize = 1 << 20;
 
 pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     let FeedbackCommand::Upload(args) = command;
-    let layout = Layout::new(&args.nbgrader, &args.assignment);
+    let layout = Layout::new(args.nbgrader.nbgrader.as_deref(), &args.assignment);
     // Keep the folder locked against other runs until everything is saved and recorded.
     let mut folder = super::open_existing(&args.dir, &layout, &args.assignment)?;
     let FolderFeedback { mut edited, untouched } = read_feedback(&args, &layout, folder.as_ref(), session).await?;

@@ -1,14 +1,15 @@
 //! Tests of attempts and grades on the grading screen.
 
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::remote::RequestId;
 
-use super::fake::{Fake, Scenario, event, rubric};
-use super::grading::{effect_of, open_grading, work_ref};
-use super::{keys, settle_altered, settled, start_and_press};
-use crate::app::effects::{Change, Effect, FileText, Message, Read, Work};
+use super::saving::{open_grading, work_ref};
+use super::{serve_rows, serve_work, work};
+use crate::app::effects::Change;
 use crate::grading::marking::grading_session::GradingSession;
 use crate::grading::marking::sheet::Sheet;
+use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};
+use crate::tests::fake::{Fake, Scenario, event, rubric, unreachable_failure};
+use crate::tests::{keys, settled, start_and_press};
 
 /// After a grade is deleted, the student's next grade is sent with base revision 0, as if the student had never been
 /// graded.
@@ -18,13 +19,8 @@ fn deleted_grade_resets_base_revision() {
     keys(&mut program, &mut fake, "n n n");
     program.assert_shows("8 by Bob Ross");
     program.change(event(v1::EventKind::Grade));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Submissions(_, Ok(rows)) = message {
-            for row in rows {
-                row.grade = None;
-            }
-        }
-    });
+    let rows: Vec<_> = fake.submissions().into_iter().map(|row| v1::SubmissionSummary { grade: None, ..row }).collect();
+    serve_rows(&mut program, &mut fake, &rows);
     program.assert_hides("8 by Bob Ross");
     keys(&mut program, &mut fake, "7 ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");
@@ -37,11 +33,9 @@ fn warns_of_new_attempt_while_typing_score() {
     program.size = (120, 40);
     program.keys("9");
     program.change(event(v1::EventKind::Submission));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Work(_, Ok(work)) = message {
-            work.submission.attempt = 2;
-            work.attempts = 2;
-        }
+    serve_work(&mut program, &mut fake, |work| {
+        work.submission.attempt = 2;
+        work.attempts = 2;
     });
     program.assert_shows("Attempt 2 counts now. You typed for attempt 1.");
 }
@@ -57,13 +51,13 @@ fn grading_screen_shows_newest_attempt() {
     keys(&mut program, &mut fake, "enter");
     program.assert_shows("attempt 2 of 2");
 
-    let is_work = |effect: &Effect| matches!(effect, Effect::Read(Read::Work(place, _)) if place.user == "ada");
     program.change(event(v1::EventKind::Submission));
-    let in_flight = program.take(is_work).and_then(|issued| Some((fake.answer(effect_of(&issued)?)?, issued)));
-    let (old, issued) = in_flight.expect("the submission is requested");
+    let in_flight = program.pending().find_map(|it| it.get::<Attempt>()).expect("the submission is requested");
+    assert_eq!(in_flight.work_ref.user, "ada");
+    let old = work(in_flight, &fake);
     fake.attempts = 3;
     program.change(event(v1::EventKind::Submission));
-    program.finish(&issued, old);
+    program.answer_query::<Attempt>(Ok(old));
     program.serve(&mut fake);
     program.assert_shows("attempt 3 of 3");
 }
@@ -117,17 +111,17 @@ fn post_dialog_shows_assignment_and_student_count() {
     program.assert_shows("Post the grades of hw1");
     program.assert_shows("1 student will see their score and feedback.");
     keys(&mut program, &mut fake, "y");
-    assert!(matches!(fake.changes.last(), Some(Change::PostGrades(request)) if !request.hide));
+    assert!(!program.last::<v1::PostGradesRequest>().hide);
 }
 
 #[test]
 fn posting_one_grade_needs_confirmation() {
     let (mut program, mut fake) = start_and_press("enter enter j j j p");
     program.assert_shows("Post the grade of Dorothy Vaughan in hw1?");
-    assert!(fake.changes.is_empty());
+    assert!(program.sent::<v1::PostGradesRequest>().is_empty());
     keys(&mut program, &mut fake, "y");
     program.assert_shows("1 grade posted.");
-    assert!(matches!(fake.changes.last(), Some(Change::PostGrades(request)) if request.users == ["dorothy"]));
+    assert_eq!(program.last::<v1::PostGradesRequest>().users, ["dorothy"]);
 }
 
 /// The form's hint shows the due date that applies to all other students.
@@ -149,10 +143,10 @@ fn gives_extension_from_grading_queue() {
 fn rubric_scores_follow_counted_attempt() {
     let (mut grading, ada) = (GradingSession::default(), work_ref(0));
     grading.set_rubric(&ada.hw, rubric());
-    for (request, attempt) in [(1, 2), (2, 1)] {
+    for attempt in [2, 1] {
         let marking = v1::Marking { attempt, adjustment: i64::from(attempt) * POINT, ..Default::default() };
-        grading.start_load(&ada, RequestId(request));
-        grading.finish_load(&ada, RequestId(request), Ok(Work { marking: Some(marking), ..Work::default() }));
+        let request = grading.start_load(&ada);
+        grading.finish_load(&ada, request, Ok(Work { marking: Some(marking), ..Work::default() }));
         assert_eq!(grading.sheet(&ada).map(Sheet::adjustment), Some(attempt.to_string()));
     }
     // A late response with the other attempt's rubric scores must be ignored.
@@ -169,12 +163,8 @@ fn cache_eviction_keeps_shared_team_files() {
     let files = vec![v1::FileRef { file_id: "f1".into(), ..Default::default() }];
     let submission = v1::Submission { files, ..Default::default() };
     for at in 0..=64 {
-        grading.start_load(&work_ref(at), RequestId(1));
-        grading.finish_load(
-            &work_ref(at),
-            RequestId(1),
-            Ok(Work { submission: submission.clone(), ..Work::default() }),
-        );
+        let request = grading.start_load(&work_ref(at));
+        grading.finish_load(&work_ref(at), request, Ok(Work { submission: submission.clone(), ..Work::default() }));
         if at == 0 {
             grading.set_file_text("f1".into(), FileText::Text("fn main() {}".into()));
         }
@@ -202,4 +192,15 @@ fn shows_changes_between_attempts() {
     program.assert_shows("Attempt 1 to attempt 2");
     keys(&mut program, &mut fake, "esc < d");
     program.assert_shows("This is the first attempt.");
+}
+
+#[test]
+fn failed_loads_are_shown_and_repeated_on_refresh() {
+    let (mut program, mut fake) = start_and_press("enter enter");
+    program.keys("enter");
+    program.serve_with(&mut fake, |call| call.refuse::<FileContent>(unreachable_failure()));
+    program.keys("n v");
+    program.assert_shows("cannot be reached");
+    keys(&mut program, &mut fake, "ctrl-r");
+    program.assert_shows("def minutes");
 }

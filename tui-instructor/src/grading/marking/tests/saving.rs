@@ -6,20 +6,24 @@ use std::time::Duration;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::testkit::Harness;
 use proptest::prelude::*;
 
-use super::fake::{Fake, NOW, Scenario, event, grade_from_request, person, rubric, unreachable_failure};
-use super::{keys, settle_altered, settled, signed_in, start_and_press};
-use crate::app::effects::{Effect, Message, Read, Work};
+use super::{serve_effects, serve_rows, serve_work};
+use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::app::program::Instructor;
 use crate::grading::marking::grade_drafts::StoredDraft;
 use crate::grading::marking::grading_session::{GradeState, GradingSession};
 use crate::grading::marking::queue::QueueScreen;
-use crate::grading::marking::retry;
 use crate::grading::marking::save::GradeInput;
+use crate::grading::marking::work::Work;
+use crate::grading::marking::{effects, retry};
+use crate::grading::rubrics::Rubric;
+use crate::grading::submissions::Submissions;
+use crate::tests::fake::{Fake, NOW, Scenario, event, grade_from_request, person, rubric, unreachable_failure};
+use crate::tests::{keys, settled, signed_in, start_and_press};
 
 /// Opens the grading screen on the first of twenty students. One student already has a grade, and one submitted
 /// nothing.
@@ -46,7 +50,11 @@ fn grades_are_saved_once_on_flaky_cluster() {
         program.type_text(&format!("for {student}"));
         program.keys("esc n");
         // Answer the prefetch reads, but leave the grade saves pending.
-        program.settle(|effect| if is_grade(effect) { None } else { fake.answer(effect) });
+        serve_effects(
+            &mut program,
+            &mut fake,
+            |effect, fake| if is_grade(effect) { None } else { fake.answer(effect) },
+        );
     }
     program.keys("ctrl-s");
     let mut waiting = Vec::new();
@@ -59,8 +67,11 @@ fn grades_are_saved_once_on_flaky_cluster() {
     for issued in waiting.iter().rev() {
         let Some(Effect::Grade { key, work_ref, .. }) = effect_of(issued) else { panic!("no grade: {issued:?}") };
         for _ in 0..2 {
-            let retrying =
-                Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure: unreachable_failure() };
+            let retrying = Message::Marking(effects::Message::Retrying {
+                work_ref: work_ref.clone(),
+                key: key.clone(),
+                failure: unreachable_failure(),
+            });
             program.input(reply_to(issued, retrying));
         }
         assert_eq!(program.app().model().grading.grade_state(work_ref), GradeState::Waiting);
@@ -70,7 +81,14 @@ fn grades_are_saved_once_on_flaky_cluster() {
         let Some(Effect::Grade { key, work_ref, request }) = effect_of(issued) else { panic!("no grade: {issued:?}") };
         arrived.entry(work_ref.user.clone()).or_default().push((key.clone(), request.score, request.feedback.clone()));
         let result = Ok(grade_from_request(request));
-        program.finish(issued, vec![Message::Graded { place: work_ref.clone(), key: key.clone(), result }]);
+        program.finish(
+            issued,
+            vec![Message::Marking(effects::Message::GradeSaved {
+                work_ref: work_ref.clone(),
+                key: key.clone(),
+                result,
+            })],
+        );
     }
     for student in 0..20_i64 {
         let saves = &arrived[&person(usize::try_from(student).unwrap()).username];
@@ -89,7 +107,7 @@ fn grades_are_saved_once_on_flaky_cluster() {
     program.assert_shows("20 saved");
 }
 
-pub(super) fn effect_of(issued: &lectern_tui_kit::screen::Issued<Instructor>) -> Option<&Effect> {
+fn effect_of(issued: &lectern_tui_kit::screen::Issued<Instructor>) -> Option<&Effect> {
     match &issued.work {
         lectern_tui_kit::screen::Work::Program(effect) => Some(effect),
         _ => None,
@@ -126,10 +144,7 @@ fn grading_requires_loaded_assignment() {
     let assignment = v1::Assignment { course_slug: "cs101".into(), slug: "hw1".into(), ..Default::default() };
     let mut fake = Fake::new(Scenario::Busy);
     let mut program: Harness<Instructor> = Harness::new(signed_in(), QueueScreen::new(assignment), NOW);
-    program.settle(|effect| match effect {
-        Effect::Read(Read::Assignment(_)) => None,
-        _ => fake.answer(effect),
-    });
+    program.answer_query::<Submissions>(Ok(fake.submissions()));
     program.keys("enter");
     program.assert_shows("The assignment is not loaded yet.");
     program.serve(&mut fake);
@@ -171,15 +186,10 @@ fn draft_survives_failure_to_open_file() {
 fn unfetched_files_are_not_shown_as_loading() {
     let (mut program, mut fake) = start_and_press("enter enter");
     program.keys("enter");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Work(_, Ok(work)) = message {
-            let file = |at: usize| v1::FileRef {
-                file_id: format!("m{at}"),
-                name: format!("part{at}.py"),
-                ..Default::default()
-            };
-            work.submission.files.extend((0..30).map(file));
-        }
+    serve_work(&mut program, &mut fake, |work| {
+        let file =
+            |at: usize| v1::FileRef { file_id: format!("m{at}"), name: format!("part{at}.py"), ..Default::default() };
+        work.submission.files.extend((0..30).map(file));
     });
     program.keys("V");
     program.assert_shows("part29.py is not shown here: only");
@@ -240,8 +250,11 @@ fn prompts_user_if_grade_is_refused_while_quitting() {
     program.keys("9 ctrl-s q");
     let saving = program.take(is_grade).expect("the grade is being saved");
     let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&saving).cloned() else { panic!("{saving:?}") };
-    let refused =
-        Message::Graded { place: work_ref, key, result: Err(Failure::local("somebody else graded meanwhile")) };
+    let refused = Message::Marking(effects::Message::GradeSaved {
+        work_ref,
+        key,
+        result: Err(Failure::local("somebody else graded meanwhile")),
+    });
     program.finish(&saving, vec![refused]);
     program.serve(&mut fake);
     assert!(!program.app().has_ended());
@@ -255,7 +268,7 @@ fn prompts_user_if_grade_is_refused_while_quitting() {
 fn quitting_waits_for_pending_saves() {
     let (mut program, mut fake) = open_grading();
     program.keys("9 ctrl-s");
-    program.settle(|effect| if is_grade(effect) { None } else { fake.answer(effect) });
+    serve_effects(&mut program, &mut fake, |effect, fake| if is_grade(effect) { None } else { fake.answer(effect) });
     program.keys("q");
     program.assert_shows("Quitting once 1 change is saved.");
     assert!(!program.app().has_ended());
@@ -264,12 +277,10 @@ fn quitting_waits_for_pending_saves() {
     assert_eq!(fake.grades.len(), 1);
 }
 
-/// Answers `effect` as if another grader had graded the first student, at revision 5.
-fn graded_by_another(effect: &Effect, fake: &mut Fake) -> Option<Vec<Message>> {
-    let Effect::Read(Read::Submissions(hw)) = effect else { return fake.answer(effect) };
+/// Returns the first student as another grader has graded them, at revision 5.
+fn graded_by_another() -> v1::SubmissionSummary {
     let theirs = v1::Grade { score: 3 * POINT, revision: 5, ..grade_from_request(&v1::SetGradeRequest::default()) };
-    let row = v1::SubmissionSummary { submitter: Some(person(0)), grade: Some(theirs), ..Default::default() };
-    Some(vec![Message::Submissions(hw.clone(), Ok(vec![row]))])
+    v1::SubmissionSummary { submitter: Some(person(0)), grade: Some(theirs), ..Default::default() }
 }
 
 #[test]
@@ -281,12 +292,16 @@ fn grade_conflict_is_shown_before_overwriting() {
     let issued = program.take(is_grade).expect("a grade is being saved");
     let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued) else { panic!("no grade: {issued:?}") };
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else graded this in between") };
-    let message = Message::Graded { place: work_ref.clone(), key: key.clone(), result: Err(stale) };
+    let message = Message::Marking(effects::Message::GradeSaved {
+        work_ref: work_ref.clone(),
+        key: key.clone(),
+        result: Err(stale),
+    });
     program.finish(&issued, vec![message]);
     program.assert_shows("NOT saved");
     program.assert_shows("mine");
     // The program reloads the other grader's grade, and the second save uses its revision.
-    program.settle(|effect| graded_by_another(effect, &mut fake));
+    serve_rows(&mut program, &mut fake, &[graded_by_another()]);
     keys(&mut program, &mut fake, "ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.score, request.feedback.as_str(), request.base_revision), (7 * POINT, "mine", 5));
@@ -299,8 +314,8 @@ fn navigating_does_not_resend_refused_grade() {
     let issued = program.take(is_grade).expect("a grade is being saved");
     let Some(Effect::Grade { key, work_ref, .. }) = effect_of(&issued).cloned() else { panic!("no grade: {issued:?}") };
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else graded this in between") };
-    program.finish(&issued, vec![Message::Graded { place: work_ref, key, result: Err(stale) }]);
-    program.settle(|effect| graded_by_another(effect, &mut fake));
+    program.finish(&issued, vec![Message::Marking(effects::Message::GradeSaved { work_ref, key, result: Err(stale) })]);
+    serve_rows(&mut program, &mut fake, &[graded_by_another()]);
     keys(&mut program, &mut fake, "n p l esc n p");
     program.assert_shows("NOT saved");
     assert!(fake.grades.is_empty(), "navigating doesn't resend a conflicting grade");
@@ -313,13 +328,10 @@ fn navigating_does_not_resend_refused_grade() {
 /// Simulates another grader changing the fourth student's feedback.
 fn change_feedback(program: &mut Harness<Instructor>, fake: &mut Fake, feedback: &str, revision: u64) {
     program.change(event(v1::EventKind::Grade));
-    settle_altered(program, fake, |message| {
-        if let Message::Submissions(_, Ok(rows)) = message
-            && let Some(grade) = &mut rows[3].grade
-        {
-            (grade.feedback, grade.revision) = (feedback.into(), revision);
-        }
-    });
+    let mut rows = fake.submissions();
+    let grade = rows[3].grade.as_mut().unwrap();
+    (grade.feedback, grade.revision) = (feedback.into(), revision);
+    serve_rows(program, fake, &rows);
 }
 
 /// Another grader changes the feedback while the editor is open. If the user closes the editor without editing, the old
@@ -359,10 +371,7 @@ fn scoring_is_blocked_until_rubric_loads() {
     let (mut program, mut fake) = start_and_press("enter enter");
     fake.rubric.rubric = rubric();
     program.keys("enter");
-    program.settle(|effect| match effect {
-        Effect::Read(Read::Rubric(hw)) => Some(vec![Message::Rubric(hw.clone(), Err(unreachable_failure()))]),
-        _ => fake.answer(effect),
-    });
+    program.serve_with(&mut fake, |call| call.refuse::<Rubric>(unreachable_failure()));
     program.keys("1 n");
     program.assert_shows("the rubric is not loaded");
     program.serve(&mut fake);
@@ -382,7 +391,7 @@ fn grade_is_saved_with_revision_seen_when_typing() {
     let (mut program, mut fake) = open_grading();
     program.keys("7");
     program.change(event(v1::EventKind::Grade));
-    program.settle(|effect| graded_by_another(effect, &mut fake));
+    serve_rows(&mut program, &mut fake, &[graded_by_another()]);
     keys(&mut program, &mut fake, "ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.score, request.base_revision), (7 * POINT, 0), "the save keeps its stale base revision");
@@ -400,7 +409,7 @@ fn feedback_draft_and_revision_survive_restart() {
     program.assert_shows("Well begun");
     assert_eq!((program.app().model().grading.typed_count(), fake.grades.len()), (1, 0));
     program.change(event(v1::EventKind::Grade));
-    program.settle(|effect| graded_by_another(effect, &mut fake));
+    serve_rows(&mut program, &mut fake, &[graded_by_another()]);
     keys(&mut program, &mut fake, "7 ctrl-s");
     let (_, request) = fake.grades.last().expect("a grade was sent");
     assert_eq!((request.feedback.as_str(), request.base_revision), ("Well begun", 0));
@@ -436,8 +445,8 @@ fn ignores_draft_for_unlisted_student() {
 fn quitting_warns_if_draft_cannot_be_stored() {
     let (mut program, mut fake) = open_grading();
     program.keys("f x esc");
-    program.settle(|effect| match effect {
-        Effect::SaveDrafts { hw, .. } => Some(vec![Message::Kept(hw.clone(), false)]),
+    serve_effects(&mut program, &mut fake, |effect, fake| match effect {
+        Effect::SaveDrafts { hw, .. } => Some(vec![Message::Marking(effects::Message::DraftsSaved(hw.clone(), false))]),
         _ => fake.answer(effect),
     });
     program.keys("q");
@@ -568,8 +577,8 @@ proptest! {
         let mut world = World::default();
         world.grading.set_rubric(&work_ref(0).hw, v1::Rubric::default());
         for student in 0..3 {
-            world.grading.start_load(&work_ref(student), RequestId(1));
-            world.grading.finish_load(&work_ref(student), RequestId(1), Ok(Work::default()));
+            let request = world.grading.start_load(&work_ref(student));
+            world.grading.finish_load(&work_ref(student), request, Ok(Work::default()));
         }
         for step in steps {
             world.step(step);

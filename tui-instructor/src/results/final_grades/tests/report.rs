@@ -1,6 +1,6 @@
-use v1::GradebookCell as Cell;
+use lectern_proto::v1::{self, GradebookCell as Cell};
 
-use super::*;
+use crate::results::final_grades::Sources;
 
 fn posted() -> Cell {
     Cell { score: Some(9), posted: true, ..Cell::default() }

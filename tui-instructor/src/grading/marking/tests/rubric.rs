@@ -6,10 +6,12 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Work;
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, NOW, Scenario, event, person, rubric};
-use super::{keys, settle_altered, settled};
-use crate::app::effects::{Change, Effect, Message};
+use super::{serve_effects, serve_work};
+use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
+use crate::grading::marking::effects;
+use crate::tests::fake::{Fake, NOW, Scenario, event, person, rubric};
+use crate::tests::{keys, settled};
 
 /// Opens the grading screen on the first of twenty students, for an assignment with a rubric.
 fn open_rubric_grading() -> (Harness<Instructor>, Fake) {
@@ -283,7 +285,7 @@ fn shows_other_grader_until_hold_expires() {
     // Leaving the screen releases the hold that tells other graders that this user is grading the submission.
     program.keys("esc");
     let mut released = false;
-    program.settle(|effect| {
+    serve_effects(&mut program, &mut fake, |effect, fake| {
         released |= matches!(effect, Effect::Hold(place) if place.user.is_empty());
         fake.answer(effect)
     });
@@ -377,7 +379,7 @@ fn line_comments_are_saved_once_after_restart() {
     let mut sent_keys = Vec::new();
     for _ in 0..3 {
         program.keys("enter");
-        program.settle(|effect| {
+        serve_effects(&mut program, &mut fake, |effect, fake| {
             if let Effect::LineComment { key, .. } = effect {
                 sent_keys.push(key.clone());
             }
@@ -398,7 +400,11 @@ fn refused_comment_blocks_sign_out_until_cleared() {
     program.keys("esc");
     let sent = program.take(|effect| matches!(effect, Effect::LineComment { .. })).expect("the comment is sent");
     let Work::Program(Effect::LineComment { key, line_ref, .. }) = &sent.work else { panic!("{sent:?}") };
-    let refused = Message::Noted { spot: line_ref.clone(), key: key.clone(), result: Err(Failure::local("no")) };
+    let refused = Message::Marking(effects::Message::LineCommentSaved {
+        line_ref: line_ref.clone(),
+        key: key.clone(),
+        result: Err(Failure::local("no")),
+    });
     program.finish(&sent, vec![refused]);
     keys(&mut program, &mut fake, "esc esc esc esc O");
     program.assert_shows("1 comment on lines not saved");
@@ -417,33 +423,29 @@ fn saves_and_inserts_reusable_comments() {
     program.type_text("Good. ");
     keys(&mut program, &mut fake, "alt-c a j enter");
     program.assert_shows("Good. See page 12");
-    let saved =
-        fake.changes.iter().any(|change| matches!(change, Change::SaveComment(it) if it.text.starts_with("Good.")));
-    assert!(saved);
+    assert!(program.last::<v1::SaveCommentRequest>().text.starts_with("Good."));
 }
 
 /// Turns a submission into a quiz attempt with one ungraded written answer.
-fn with_written_answer(message: &mut Message) {
-    if let Message::Work(_, Ok(work)) = message {
-        let mark = v1::CriterionMark {
-            criterion: "item-7".into(),
-            title: "Question 2".into(),
-            question: 2,
-            prompt: "Why does a loop end?".into(),
-            points_possible: 3 * POINT,
-            cleared: true,
-            ..Default::default()
-        };
-        work.submission.text = "1. 2\n2. Because it does.\n".into();
-        work.marking = Some(v1::Marking {
-            attempt: 1,
-            marks: vec![mark],
-            of_answers: true,
-            other_points: 5 * POINT,
-            points_possible: 8 * POINT,
-            ..Default::default()
-        });
-    }
+fn with_written_answer(work: &mut crate::grading::marking::work::Work) {
+    let mark = v1::CriterionMark {
+        criterion: "item-7".into(),
+        title: "Question 2".into(),
+        question: 2,
+        prompt: "Why does a loop end?".into(),
+        points_possible: 3 * POINT,
+        cleared: true,
+        ..Default::default()
+    };
+    work.submission.text = "1. 2\n2. Because it does.\n".into();
+    work.marking = Some(v1::Marking {
+        attempt: 1,
+        marks: vec![mark],
+        of_answers: true,
+        other_points: 5 * POINT,
+        points_possible: 8 * POINT,
+        ..Default::default()
+    });
 }
 
 #[test]
@@ -452,7 +454,7 @@ fn written_quiz_answers_are_graded_like_rubric_criteria() {
     let mut program = settled(&mut fake);
     for _ in 0..3 {
         program.keys("enter");
-        settle_altered(&mut program, &mut fake, with_written_answer);
+        serve_work(&mut program, &mut fake, with_written_answer);
     }
     program.assert_shows("Question 2: Why does a loop end?");
     program.assert_shows("5 of 8, 1 to grade");
@@ -482,10 +484,10 @@ fn clicks_score_and_save() {
     let (mut program, mut fake) = open_rubric_grading();
     program.size = (120, 40);
     for text in ["For most inputs", "Style", "Unclear names", "Press f"] {
-        super::click_on(&mut program, text);
+        crate::tests::click_on(&mut program, text);
     }
     program.type_text("Good");
-    super::click_on(&mut program, &super::fake::person(2).name);
+    crate::tests::click_on(&mut program, &crate::tests::fake::person(2).name);
     program.serve(&mut fake);
     program.assert_shows("3 of 20");
     assert_eq!(
@@ -498,7 +500,7 @@ fn clicks_score_and_save() {
 #[test]
 fn click_selects_line_for_comment() {
     let (mut program, mut fake) = open_rubric_grading();
-    super::click_on(&mut program, " 3  ");
+    crate::tests::click_on(&mut program, " 3  ");
     program.assert_shows("Press a to comment");
     program.keys("a");
     program.type_text("Why?");

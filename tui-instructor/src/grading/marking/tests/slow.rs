@@ -1,0 +1,92 @@
+//! Tests grading a whole class over a simulated connection on which each call takes 50 ms.
+
+use std::collections::HashMap;
+
+use lectern_tui_kit::testkit::{FakeServer, Harness};
+
+use crate::app::Instructor;
+use crate::app::effects::{Effect, Message};
+use crate::grading::marking::work::Attempt;
+use crate::tests::fake::{Call, Fake, Scenario, person, rubric};
+use crate::tests::{keys, settled};
+
+/// The simulated latency of one call.
+const CALL_MS: i64 = 50;
+/// The next submission must appear within this time.
+const MAX_WAIT_MS: i64 = 100;
+/// The step by which the simulated clock advances.
+const STEP_MS: i64 = 5;
+
+/// A simulated connection that delays each response by `CALL_MS`.
+struct SlowLink {
+    fake: Fake,
+    now_ms: i64,
+    /// When each pending operation or effect was started.
+    started_ms: HashMap<String, i64>,
+}
+
+impl SlowLink {
+    fn is_due(&mut self, request: &str) -> bool {
+        let is_due = self.now_ms >= *self.started_ms.entry(request.into()).or_insert(self.now_ms) + CALL_MS;
+        if is_due {
+            self.started_ms.remove(request);
+        }
+        is_due
+    }
+
+    /// Advances the clock by `ms` and delivers the responses that become due.
+    fn advance(&mut self, ms: i64, program: &mut Harness<Instructor>) {
+        program.serve(self);
+        for _ in 0..ms / STEP_MS {
+            self.now_ms += STEP_MS;
+            program.advance_time(STEP_MS);
+            program.serve(self);
+        }
+    }
+}
+
+impl FakeServer<Instructor> for SlowLink {
+    fn operation(&mut self, call: &mut Call<'_>) {
+        if self.is_due(call.operation.key()) {
+            self.fake.operation(call);
+        }
+    }
+
+    fn effect(&mut self, effect: &Effect) -> Option<Vec<Message>> {
+        if self.is_due(&format!("{effect:?}")) { self.fake.answer(effect) } else { None }
+    }
+}
+
+/// Each submission must appear within 100 ms, and every rubric score must be saved.
+#[test]
+fn grading_stays_responsive_on_slow_link() {
+    const STUDENTS: usize = 100;
+    let mut fake = Fake::new(Scenario::Busy);
+    fake.students = STUDENTS;
+    fake.rubric.rubric = rubric();
+    let mut program = settled(&mut fake);
+    keys(&mut program, &mut fake, "enter enter enter");
+    let mut link = SlowLink { fake, now_ms: 0, started_ms: HashMap::new() };
+    let mut longest = 0;
+    for student in 1..STUDENTS {
+        program.keys("1 c 1 c 1 n");
+        let name = person(student).username;
+        // Student 5 submitted nothing.
+        let expected = if student == 5 { "Nothing was submitted".into() } else { format!("I, {name}, began") };
+        let mut waited = 0;
+        while !program.screen().contains(&expected) {
+            assert!(waited < MAX_WAIT_MS, "{name} is not there after {waited} ms:\n{}", program.screen());
+            link.advance(STEP_MS, &mut program);
+            waited += STEP_MS;
+        }
+        longest = longest.max(waited);
+        // Simulate a very fast grader, who reads each submission for only 50 ms.
+        link.advance(CALL_MS, &mut program);
+    }
+    assert_eq!(longest, 0, "prefetched work is shown without waiting");
+    program.keys("1 c 1 c 1 ctrl-s");
+    link.advance(4 * CALL_MS, &mut program);
+    assert_eq!(link.fake.rubric.mark_requests.len(), STUDENTS);
+    assert!(!program.app().is_saving());
+    assert!(program.pending().all(|operation| operation.get::<Attempt>().is_none()));
+}

@@ -1,0 +1,13 @@
+use super::Download;
+use crate::tests::fake::{Call, Fake};
+use crate::tests::start_and_press;
+
+pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
+    call.accept::<Download>();
+}
+
+#[test]
+fn submission_list_can_download_all_work() {
+    let (program, _) = start_and_press("enter enter E enter");
+    assert!(program.last::<Download>().dir.ends_with("cs101-hw1"));
+}

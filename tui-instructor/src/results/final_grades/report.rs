@@ -1,0 +1,161 @@
+//! Builds the end-of-term report. It lists each student's final grade for the registrar, and warns about anything
+//! unfinished, such as ungraded work.
+//!
+//! The report is built from the same gradebook rows as the file exported for the registrar, so the two can't disagree.
+//! The final grades screen and subcommand, the exports and `course complete` all take their warnings from this report.
+
+use lectern_cli::courses::section::{InSection, Section};
+use lectern_grading::contract;
+use lectern_proto::v1;
+use lectern_text as text;
+
+use super::warnings::{self, Warning};
+
+/// A course's final grades and unfinished work.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Report {
+    /// The students, sorted by username.
+    pub students: Vec<Student>,
+    /// Warnings about anything unfinished, such as ungraded work or open extensions.
+    pub warnings: Vec<Warning>,
+    /// The number of grades that students can't see yet.
+    pub hidden: u32,
+}
+
+/// One student's final grade.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Student {
+    /// The student's account.
+    pub person: v1::PersonRef,
+    /// The registrar's id for the student. Empty if the account has none.
+    pub sis_user_id: String,
+    /// The current and final grade.
+    pub total: v1::CourseTotal,
+    /// Why the final grade may still change or differ from the current one, such as `hw3 to grade`.
+    pub notes: Vec<String>,
+}
+
+impl InSection for Student {
+    fn is_in(&self, section: &Section) -> bool {
+        section.contains(Some(&self.person))
+    }
+}
+
+/// The state of one student's work on one assignment, if it needs attention.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Unfinished {
+    ToGrade,
+    /// The work has no submission and no grade, but the gradebook doesn't flag it as missing. An example is a paper
+    /// exam that the student didn't take.
+    NoGrade,
+    Hidden,
+    NotDue,
+    Missing,
+}
+
+/// The data that a report is built from.
+pub struct Sources<'a> {
+    /// The whole gradebook.
+    pub book: &'a v1::GetGradebookResponse,
+    /// All of the course's assignments. The report uses their grade counts for anonymously graded and unpublished
+    /// assignments, whose grades the gradebook leaves out.
+    pub assignments: &'a [v1::Assignment],
+    /// The grading policy, whose formulas may name unpublished assignments.
+    pub policy: Option<&'a v1::GradingPolicy>,
+    /// The course's entry on the home screen. It provides the numbers of pending regrade and late-work requests.
+    pub home: Option<&'a v1::HomeCourse>,
+    /// The number of undecided requests for an extension.
+    pub time_requests: usize,
+}
+
+impl Sources<'_> {
+    /// Builds the report.
+    pub fn report(&self) -> Report {
+        let mut students: Vec<Student> = self.book.rows.iter().map(|row| self.student(row)).collect();
+        students.sort_by(|a, b| a.person.username.cmp(&b.person.username));
+        Report { students, warnings: warnings::all(self), hidden: self.assignments.iter().map(hidden_grades).sum() }
+    }
+
+    fn student(&self, row: &v1::GradebookRow) -> Student {
+        let total = row.total.clone().unwrap_or_default();
+        let mut notes = Vec::new();
+        if contract::is_set_by_hand(&total) {
+            notes.push("set by hand".to_owned());
+        }
+        if !total.unmet_excuses.is_empty() {
+            notes.push(format!("excused from {} at a cost", total.unmet_excuses.join(" and ")));
+        }
+        if !row.correction.is_empty() {
+            notes.push(format!("corrected from {}", text::clean(&row.correction)));
+        }
+        for extension in &row.open_extensions {
+            notes.push(format!("extension for {}", self.describe_extension(extension)));
+        }
+        for (kind, label) in [
+            (Unfinished::ToGrade, "to grade"),
+            (Unfinished::NoGrade, "without a grade"),
+            (Unfinished::Hidden, "hidden"),
+            (Unfinished::Missing, "missing"),
+            (Unfinished::NotDue, "not due yet"),
+        ] {
+            let columns = self.book.columns.iter().enumerate();
+            let columns = columns.filter(|(index, _)| self.unfinished(row, *index) == Some(kind));
+            let slugs: Vec<&str> = columns.map(|(_, column)| &*column.slug).collect();
+            match slugs.len() {
+                0 => {}
+                1 | 2 => notes.push(format!("{} {label}", slugs.join(" and "))),
+                count => notes.push(format!("{count} {label}")),
+            }
+        }
+        if row.sis_user_id.is_empty() {
+            notes.push("no SIS id".into());
+        }
+        Student { person: row.student.clone().unwrap_or_default(), sis_user_id: row.sis_user_id.clone(), total, notes }
+    }
+
+    /// Returns why the student's work in gradebook column `index` needs attention, if it does. Returns `None` for
+    /// excused or anonymously graded work, and for unsubmitted work with an open extension.
+    pub(super) fn unfinished(&self, row: &v1::GradebookRow, index: usize) -> Option<Unfinished> {
+        let (cell, column) = (row.cells.get(index)?, self.book.columns.get(index)?);
+        let is_here = |column: u32| column as usize == index;
+        let is_bonus = |group: &v1::AssignmentGroup| {
+            group.group_id == column.group_id && group.settings.as_ref().is_some_and(|settings| settings.bonus)
+        };
+        match cell.score {
+            _ if cell.excused || cell.hidden => None,
+            _ if cell.needs_grading => Some(Unfinished::ToGrade),
+            Some(_) => (!cell.posted).then_some(Unfinished::Hidden),
+            // Work without a score counts as 0. That is harmless if the final grade was set by hand, or if the
+            // assignment is worth no points or only bonus points.
+            None if row.total.as_ref().is_some_and(contract::is_set_by_hand) => None,
+            None if column.points_possible == 0 || self.book.groups.iter().any(is_bonus) => None,
+            None if row.open_extensions.iter().any(|extension| is_here(extension.column)) => None,
+            None if row.not_due.iter().copied().any(is_here) => Some(Unfinished::NotDue),
+            None if cell.missing => Some(Unfinished::Missing),
+            None => Some(Unfinished::NoGrade),
+        }
+    }
+
+    /// Describes an extension, such as `hw3 until 2026-12-01 23:59 CET`.
+    pub(super) fn describe_extension(&self, extension: &v1::OpenExtension) -> String {
+        let slug = self.book.columns.get(extension.column as usize).map_or("", |column| &*column.slug);
+        match extension.until_ms {
+            Some(until_ms) => format!("{slug} until {}", text::time(until_ms)),
+            None => format!("{slug} without a date"),
+        }
+    }
+}
+
+impl Report {
+    /// Joins the warnings with `separator`. Returns `None` if nothing is unfinished.
+    pub fn summary(&self, separator: &str) -> Option<String> {
+        let sentences: Vec<&str> = self.warnings.iter().map(|warning| &*warning.message).collect();
+        (!sentences.is_empty()).then(|| sentences.join(separator))
+    }
+}
+
+/// Returns how many of an assignment's grades aren't posted yet, or 0 if the assignment is unpublished.
+pub(super) fn hidden_grades(assignment: &v1::Assignment) -> u32 {
+    let is_published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
+    assignment.counts.filter(|_| is_published).map_or(0, |counts| counts.graded.saturating_sub(counts.posted))
+}

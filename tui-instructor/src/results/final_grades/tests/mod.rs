@@ -1,0 +1,131 @@
+//! Tests of the end-of-term screens, which post grades and set final grades.
+
+mod report;
+
+use lectern_proto::v1;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::testkit::Harness;
+
+use super::registrar_file::{Completed, Exported};
+use super::{FinalGrades, PostAll, Posted, Report, SetFinalGrade, Sources, Total};
+use crate::app::Instructor;
+use crate::tests::fake::data::{assignments, gradebook, home};
+use crate::tests::fake::{Call, Fake};
+use crate::tests::{keys, start_and_press};
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &FinalGrades| fake.if_busy(|| report(fake)));
+    call.query(|_: &Exported| {
+        let exported = v1::GetFinalGradesResponse { csv: b"sis_user_id\n".to_vec(), students: 0, others: 0 };
+        (exported, report(fake).summary(" "))
+    });
+    call.change(|_: &PostAll| Posted { changed: 3, skipped: Vec::new() });
+    call.accept::<SetFinalGrade>();
+}
+
+fn report(fake: &Fake) -> Report {
+    let mut book = gradebook(fake.students, "");
+    for row in &mut book.rows {
+        row.sis_user_id = "s1".into();
+    }
+    Sources {
+        book: &book,
+        assignments: &assignments(),
+        policy: None,
+        home: home(true).courses.first(),
+        time_requests: 0,
+    }
+    .report()
+}
+
+#[test]
+fn posting_all_grades_needs_confirmation() {
+    let (mut program, mut fake) = start_and_press("enter 6");
+    program.keys("T");
+    program.answer_query::<FinalGrades>(Ok(Report { hidden: 3, ..report(&fake) }));
+    keys(&mut program, &mut fake, "P");
+    program.assert_shows("Post 3 hidden grades in cs101?");
+    assert_eq!(program.sent::<PostAll>(), []);
+    keys(&mut program, &mut fake, "y");
+    assert_eq!(program.sent::<PostAll>(), [PostAll { course: "cs101".into() }]);
+    program.assert_shows("Posted 3 grades.");
+}
+
+#[test]
+fn final_grade_can_be_set_to_incomplete() {
+    let (program, _) = start_and_press("enter 6 T M tab I tab tab i l l ctrl-s");
+    let [SetFinalGrade(request)] = &*program.sent() else { panic!("{:?}", program.operations()) };
+    assert_eq!((&*request.label, request.percent, &*request.reason), ("I", None, "ill"));
+}
+
+#[test]
+fn form_rejects_percentage_combined_with_letter() {
+    let (program, _) = start_and_press("enter 6 T M 9 0 tab I tab tab i l l ctrl-s");
+    program.assert_shows("Fill in only one");
+    assert_eq!(program.sent::<SetFinalGrade>(), []);
+}
+
+#[test]
+fn long_warnings_can_be_shown_in_full() {
+    start_and_press("enter 6 T").0.assert_hides("instead of");
+    start_and_press("enter 6 T w").0.assert_shows("instead of");
+}
+
+#[test]
+fn missing_ids_come_from_a_list() {
+    let (mut program, _) = start_and_press("enter 6 T");
+    program.keys("R");
+    program.answer_query::<Exported>(Ok((v1::GetFinalGradesResponse { others: 2, ..Default::default() }, None)));
+    program.assert_shows("id is missing for 2 students");
+    program.keys("ctrl-s");
+    program.assert_shows("Name a list, or leave the students out.");
+    program.type_text("registrar.csv");
+    program.keys("ctrl-s");
+    assert!(matches!(program.last(), Completed { list: Some(_), without_others: false, .. }));
+}
+
+#[test]
+fn refused_export_is_shown_in_full() {
+    let (mut program, _) = start_and_press("enter 6 T");
+    program.keys("R");
+    program.answer_query::<Exported>(Err(Failure::local("the grade of ada cannot be calculated")));
+    program.assert_shows("No file for the registrar yet");
+}
+
+/// Saves a final grade from the gradebook, although somebody else has changed the student's total to `theirs`.
+fn save_with_conflict(theirs: v1::CourseTotal) -> (Harness<Instructor>, Fake) {
+    let (mut program, fake) = start_and_press("enter 6 M shift-tab");
+    program.type_text("an appeal");
+    program.keys("ctrl-s");
+    program.answer_change::<SetFinalGrade>(Err(Failure {
+        reason: "STALE_REVISION".into(),
+        ..Failure::local("somebody else changed it")
+    }));
+    program.answer_query::<Total>(Ok(Some(theirs)));
+    (program, fake)
+}
+
+#[test]
+fn edits_are_merged_after_conflict() {
+    let (mut program, mut fake) = save_with_conflict(v1::CourseTotal { override_revision: 5, ..Default::default() });
+    keys(&mut program, &mut fake, "ctrl-s");
+    let SetFinalGrade(request) = program.last();
+    assert_eq!((&*request.reason, request.base_revision), ("an appeal", 5));
+}
+
+#[test]
+fn form_refreshes_calculated_grade() {
+    let (mut program, _) = save_with_conflict(v1::CourseTotal { r#final: Some(8_750), ..Default::default() });
+    program.assert_shows("Calculated: 87.5 %.");
+    program.size = (40, 12);
+    program.assert_shows("Others changed this. The form now has");
+}
+
+#[test]
+fn export_of_final_grades_warns_about_ungraded_work() {
+    let (mut program, mut fake) = start_and_press("enter 6 R");
+    program.assert_shows("Not graded or not posted yet: hw1 (4 to grade");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("Saved as final-cs101.csv");
+    program.assert_shows("hw1 (4 to grade");
+}

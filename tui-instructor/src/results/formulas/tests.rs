@@ -1,0 +1,91 @@
+//! Tests of the screens that use formulas: calculated gradebook columns, the rules that decide a course result, and
+//! admission lists (who meets an assignment's prerequisite).
+
+use lectern_proto::v1;
+use lectern_tui_kit::testkit::Harness;
+
+use super::{Admissions, add_hurdle, column_lines, parse_rows, rename_column, result_lines, set_column};
+use crate::app::Instructor;
+use crate::app::effects::Message;
+use crate::rule_change::Reviewed;
+use crate::tests::fake::formulas::admissions;
+use crate::tests::fake::{Call, Fake};
+use crate::tests::{keys, settle_altered, start_and_press};
+
+type SavePolicy = Reviewed<v1::UpdateGradingPolicyRequest>;
+
+pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
+    call.query(|_: &Admissions| fake.if_busy(admissions));
+    call.accept::<SavePolicy>();
+}
+
+fn saved_policy(program: &Harness<Instructor>) -> v1::GradingPolicy {
+    let [Reviewed(request)] = &*program.sent::<SavePolicy>() else { panic!("{:?}", program.operations()) };
+    request.policy.clone().unwrap()
+}
+
+#[test]
+fn renaming_column_updates_all_references() {
+    let mut policy = v1::GradingPolicy { results: parse_rows("{mark,1}: mark >= 4\n\nfail"), ..Default::default() };
+    set_column(&mut policy, "mark", "exam / 10".into());
+    set_column(&mut policy, "score", "10 * mark".into());
+    rename_column(&mut policy, "mark", "grade");
+    assert_eq!(column_lines(&policy).collect::<Vec<_>>(), ["grade = exam / 10", "score = 10 * grade"]);
+    assert_eq!(result_lines(&policy).collect::<Vec<_>>(), ["{grade,1}: grade >= 4", "fail"]);
+}
+
+#[test]
+fn hurdle_adds_condition_to_passing_grades() {
+    let mut policy = v1::GradingPolicy { results: parse_rows("A: a or b\nF"), ..Default::default() };
+    add_hurdle(&mut policy, "2nd-exam", "40", None);
+    assert_eq!(result_lines(&policy).collect::<Vec<_>>(), ["A: (a or b) and percent('2nd-exam') >= 40", "F"]);
+}
+
+#[test]
+fn syntax_error_in_formula_is_highlighted() {
+    let (mut program, mut fake) = start_and_press("enter 6 = a x tab");
+    program.type_text("max(hw1 hw2)");
+    keys(&mut program, &mut fake, "ctrl-s");
+    program.assert_shows("max(hw1 >>hw2<<): expected a comma or )");
+    assert_eq!(program.sent::<SavePolicy>(), []);
+}
+
+#[test]
+fn adding_capped_column_keeps_grading_scale() {
+    let (program, _) = start_and_press("enter 6 = < x tab t o t a l tab 9 9 ctrl-s");
+    let policy = saved_policy(&program);
+    assert_eq!((&*policy.columns[0].formula, policy.levels.len()), ("min(total, 99)", 3));
+}
+
+#[test]
+fn minimum_score_template_creates_result_rules() {
+    let (program, _) = start_and_press("enter 6 = h h w 1 tab 4 0 ctrl-s");
+    let rows: Vec<String> = saved_policy(&program).results.iter().map(lectern_grading::results::format_row).collect();
+    assert_eq!(rows, ["{letter}: percent(hw1) >= 40", "F"]);
+}
+
+#[test]
+fn grade_explanation_can_switch_to_student_view() {
+    let (mut program, mut fake) = start_and_press("enter 6 W");
+    program.assert_shows("met     percent(exam) is 55 (at least 40 needed)");
+    keys(&mut program, &mut fake, "v");
+    program.assert_shows("as the student sees it");
+    program.assert_shows("open    percent(exam) is 0");
+}
+
+#[test]
+fn admission_list_shows_unmet_prerequisite() {
+    let (mut program, mut fake) = start_and_press("enter A");
+    program.assert_shows("This assignment has no prerequisite.");
+    program.keys("ctrl-r");
+    settle_altered(&mut program, &mut fake, |message| {
+        if let Message::Assignments(Ok(assignments)) = message {
+            for assignment in assignments {
+                assignment.settings.get_or_insert_default().prerequisite = "exam".into();
+            }
+        }
+    });
+    keys(&mut program, &mut fake, "A");
+    program.assert_shows(": 1 of 2");
+    program.assert_shows("not admitted: percent(exam) is 39");
+}

@@ -1,0 +1,24 @@
+//! The form that takes grades back to Canvas or Moodle.
+
+use lectern_tui_kit::widgets::form::{Field, Form};
+
+use super::fill::Fill;
+use crate::ui::form::FormScreen;
+use crate::ui::import::{one_path, preview};
+
+/// Builds the form for filling the scores into an export of Canvas or Moodle.
+pub fn export_like(course: &str) -> FormScreen {
+    let form = Form::new([
+        Field::paths("like", "Their gradebook").required().hint("the gradebook as Canvas or Moodle exported it"),
+        Field::paths("path", "Save as").required().value(&format!("upload-{course}.csv")),
+        Field::text("assignment", "Assignment").hint("only if the file has one column of scores"),
+    ]);
+    let course = course.to_owned();
+    FormScreen::new(format!("Export the grades of {course} to Canvas or Moodle"), "this", form, move |form| {
+        let (like, path) = (one_path(form, "like")?, one_path(form, "path")?);
+        let (course, assignment) = (course.clone(), form.text("assignment"));
+        Ok(preview(Fill { course, assignment, like, path }))
+    })
+    .file_fields(&["like"])
+    .note("Columns are matched by title. Cells without a score here stay as they are.")
+}

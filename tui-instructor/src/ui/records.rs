@@ -1,0 +1,114 @@
+//! Reads the submissions and grades of a whole class, which many features build on.
+
+use std::time::Duration;
+
+use lectern_proto::v1::{self, EventKind};
+use lectern_session::args::AssignmentRef;
+use lectern_session::pages::PAGE_SIZE;
+use lectern_session::{Query, Result, Session};
+
+/// How often to ask whether a recalculation has finished.
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Returns a submission summary for every student, or only for those who need a grade if `needs_grading` is set.
+pub async fn summaries(
+    hw: &AssignmentRef,
+    needs_grading: bool,
+    session: &Session,
+) -> Result<Vec<v1::SubmissionSummary>> {
+    let AssignmentRef { course, assignment } = hw.clone();
+    session.list(v1::ListSubmissionsRequest { course, assignment, needs_grading, ..Default::default() }).await
+}
+
+/// One page of a course's gradebook.
+#[derive(Clone, Debug, PartialEq)]
+pub struct GradebookPage {
+    /// The course's slug.
+    pub course: String,
+    /// The page's token. It is empty for the first page.
+    pub token: String,
+}
+
+impl Query for GradebookPage {
+    type Output = v1::GetGradebookResponse;
+    const EVENTS: &[EventKind] =
+        &[EventKind::Assignment, EventKind::Enrollment, EventKind::Grade, EventKind::Grading, EventKind::Submission];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session
+            .call(v1::GetGradebookRequest {
+                course: self.course.clone(),
+                page_size: PAGE_SIZE,
+                page_token: self.token.clone(),
+            })
+            .await
+    }
+}
+
+/// Fetches all pages of the gradebook. Starts over if an assignment is published or changed while the pages are being
+/// fetched.
+pub async fn gradebook(course: &str, session: &Session) -> Result<v1::GetGradebookResponse> {
+    let mut book = v1::GetGradebookResponse::default();
+    loop {
+        let page_token = std::mem::take(&mut book.next_page_token);
+        let request = v1::GetGradebookRequest { course: course.into(), page_token, ..Default::default() };
+        let mut page = session.call(request).await?;
+        if !has_same_columns(&book, &page) {
+            book = v1::GetGradebookResponse::default();
+            continue;
+        }
+        book.rows.append(&mut page.rows);
+        book = v1::GetGradebookResponse {
+            rows: book.rows,
+            recalculating: book.recalculating || page.recalculating,
+            ..page
+        };
+        if book.next_page_token.is_empty() {
+            return Ok(book);
+        }
+    }
+}
+
+/// Returns true if `page` has the same columns and groups as the pages already collected in `book`.
+fn has_same_columns(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResponse) -> bool {
+    book.rows.is_empty()
+        || (&book.columns, &book.groups, &book.calculated_columns)
+            == (&page.columns, &page.groups, &page.calculated_columns)
+}
+
+/// Waits until the server has applied all rule changes to the course's grades.
+pub async fn wait_for_recalculation(course: &str, session: &Session) -> Result<()> {
+    let request = v1::GetGradebookRequest { course: course.into(), page_size: 1, ..Default::default() };
+    let mut needs_note = !session.is_json();
+    while session.call(request.clone()).await?.recalculating {
+        if std::mem::take(&mut needs_note) {
+            session.note("Waiting for grades to be recalculated.");
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn detects_column_change_between_pages() {
+        let page = |slugs: &[&str]| v1::GetGradebookResponse {
+            columns: slugs
+                .iter()
+                .map(|slug| v1::GradebookColumn { slug: (*slug).into(), ..Default::default() })
+                .collect(),
+            rows: vec![v1::GradebookRow::default()],
+            ..Default::default()
+        };
+        assert!(has_same_columns(&v1::GetGradebookResponse::default(), &page(&["hw1"])));
+        assert!(has_same_columns(&page(&["hw1"]), &page(&["hw1"])));
+        assert!(!has_same_columns(&page(&["hw2"]), &page(&["hw1", "hw2"])), "hw1 was published in between");
+    }
+}
