@@ -13,7 +13,7 @@ use crate::assignments::{assignment, attendance};
 use crate::autograding;
 use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
-use crate::grading::{comments, graders, grades, offline, regrades, rubrics, similar, submissions};
+use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
 use crate::messages::{announcements, threads};
 use crate::people::{join_codes, roster, sections, teams};
 use crate::quizzes::{bank, mastery, quiz};
@@ -49,7 +49,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Submission(command) => submissions::command::run(command, &session).await,
         Command::Similar(command) => similar::command::run(command, &session).await,
         Command::Receipt(command) => receipts::command::run(command, &session).await,
-        Command::Grade(command) => grades::command::run(command, &session).await,
+        Command::Grade(command) => super::cli::grade::run(command, &session).await,
         Command::Rubric(command) => rubrics::command::run(command, &session).await,
         Command::Grader(command) => graders::command::run(command, &session).await,
         Command::Comment(command) => comments::command::run(command, &session).await,

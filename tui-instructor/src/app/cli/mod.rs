@@ -1,6 +1,7 @@
 //! The command-line interface. Most subcommands have the form `noun verb`, and each noun has its own file. `next` and
 //! `status` are single words.
 
+pub mod grade;
 mod help;
 
 use clap::{Args, Parser, Subcommand};
@@ -28,7 +29,6 @@ use crate::deadlines::late_work::args::LateWorkCommand;
 use crate::deadlines::outages::args::OutageCommand;
 use crate::grading::comments::args::CommentCommand;
 use crate::grading::graders::args::GraderCommand;
-use crate::grading::grades::args::GradeCommand;
 use crate::grading::offline::args::FeedbackCommand;
 use crate::grading::regrades::args::RegradeCommand;
 use crate::grading::rubrics::args::RubricCommand;
@@ -148,7 +148,7 @@ pub enum Command {
     Receipt(ReceiptCommand),
     /// List, set, import, curve and post grades.
     #[command(subcommand)]
-    Grade(GradeCommand),
+    Grade(grade::GradeCommand),
     /// Write the criteria by which work is graded.
     #[command(subcommand)]
     Rubric(RubricCommand),

@@ -1,134 +1,45 @@
-//! Arguments of the `grade` subcommands.
+//! Arguments of `grade set` and `grade mark`.
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
-use lectern_cli::courses::section::SectionArg;
-use lectern_session::args::{AssignmentRef, CourseArg, ScopeArg};
+use clap::Args;
+use lectern_session::args::AssignmentRef;
 use lectern_text::format;
 
 use crate::app::cli::ReasonArg;
-use crate::grading::bulk::args::BulkCommand;
-use crate::rule_change::args::ConsentArgs;
 
-/// The `grade` subcommands.
-#[derive(Subcommand, Debug)]
-pub enum GradeCommand {
-    /// List the grades of a course or an assignment.
-    ///
-    /// The output is that of `gradebook show` for a course, and that of `submission list` for an assignment.
-    List {
-        /// The course, such as `cs101`, or an assignment, such as `cs101/hw3`.
-        scope: ScopeArg,
-        /// The section to show.
-        #[command(flatten)]
-        section: SectionArg,
-    },
-    /// The subcommands that import, curve and undo many grades at once.
+/// The arguments of `grade set`.
+#[derive(Args, Debug)]
+pub struct SetGradeArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// Username or id.
+    pub user: String,
+    /// The score before any late deduction, such as 87.5.
+    #[arg(value_parser = format::parse_points)]
+    pub score: i64,
+    /// A comment for the student (Markdown); `-` for standard input.
+    #[arg(long, conflicts_with = "feedback_file")]
+    pub feedback: Option<String>,
+    /// A file with a comment for the student; `-` for standard input.
+    #[arg(long)]
+    pub feedback_file: Option<PathBuf>,
+    /// The attempt that you graded. Needed only if there are several.
+    #[arg(long)]
+    pub attempt: Option<u32>,
+    /// Whether to waive the late deduction; by default unchanged.
+    #[arg(long)]
+    pub waive_late: Option<bool>,
+    /// For teams: whether the grade applies only to this student; by default unchanged. An individual grade is kept
+    /// when the team is graded again.
+    #[arg(long)]
+    pub only: Option<bool>,
+    /// The grade revision that your change is based on; by default the latest.
+    #[arg(long)]
+    pub base: Option<u64>,
+    /// The reason, for the audit trail.
     #[command(flatten)]
-    Bulk(BulkCommand),
-    /// Set a grade.
-    ///
-    /// The student sees it when it is posted. If you repeat an automatic score with new feedback, the score stays
-    /// automatic.
-    Set {
-        /// The assignment, such as `cs101/hw3`.
-        assignment: AssignmentRef,
-        /// Username or id.
-        user: String,
-        /// The score before any late deduction, such as 87.5.
-        #[arg(value_parser = format::parse_points)]
-        score: i64,
-        /// A comment for the student (Markdown); `-` for standard input.
-        #[arg(long, conflicts_with = "feedback_file")]
-        feedback: Option<String>,
-        /// A file with a comment for the student; `-` for standard input.
-        #[arg(long)]
-        feedback_file: Option<PathBuf>,
-        /// The attempt that you graded. Needed only if there are several.
-        #[arg(long)]
-        attempt: Option<u32>,
-        /// Whether to waive the late deduction; by default unchanged.
-        #[arg(long)]
-        waive_late: Option<bool>,
-        /// For teams: whether the grade applies only to this student; by default unchanged. An individual grade is kept
-        /// when the team is graded again.
-        #[arg(long)]
-        only: Option<bool>,
-        /// The grade revision that your change is based on; by default the latest.
-        #[arg(long)]
-        base: Option<u64>,
-        /// The reason, for the audit trail.
-        #[command(flatten)]
-        reason: ReasonArg,
-    },
-    /// Score the criteria of the rubric, or the written answers of a quiz.
-    ///
-    /// The student gets a grade once every criterion or answer has a score.
-    Mark(MarkArgs),
-    /// Set a student's final grade instead of the calculated one.
-    ///
-    /// The grade can be a percentage, a label such as I (Incomplete) or W (Withdrawn), or a scheme for this student
-    /// alone, such as "P=70 NP=0" for pass/fail. The registrar gets a label without a percentage. The student sees the
-    /// grade once the course is completed.
-    Final {
-        /// The course, such as `cs101`.
-        course: CourseArg,
-        /// Username or id.
-        user: String,
-        /// Such as 90, I or "P=70 NP=0"; `calculated` removes it.
-        #[arg(value_name = "GRADE")]
-        percent: String,
-        /// Take a number as a label, such as the grade 1.3.
-        #[arg(long)]
-        label: bool,
-        /// The reason, for the audit trail.
-        #[command(flatten)]
-        reason: ReasonArg,
-    },
-    /// Explain how a student's scores and course grade came about.
-    Explain {
-        /// A course or an assignment.
-        scope: ScopeArg,
-        /// Username or id.
-        user: String,
-        /// Explain only the course grade, without hidden grades, as the student sees it.
-        #[arg(long)]
-        posted: bool,
-    },
-    /// Apply the current rules to frozen grades.
-    ///
-    /// A posted grade is frozen if a change of rules would have lowered it without your consent. Grades from before
-    /// version 0.3 are frozen too.
-    Recalculate {
-        /// A course or an assignment.
-        scope: ScopeArg,
-        /// Usernames or ids; by default everyone.
-        users: Vec<String>,
-        /// Whether to preview the change, and whether posted grades may fall.
-        #[command(flatten)]
-        consent: ConsentArgs,
-        /// The reason, for the audit trail.
-        #[command(flatten)]
-        reason: ReasonArg,
-    },
-    /// Post grades, so that students see them.
-    Post {
-        /// The assignment, such as `cs101/hw3`, or the course with --all.
-        assignment: ScopeArg,
-        /// Usernames or ids; by default everyone.
-        users: Vec<String>,
-        /// Post the grades of all of the course's assignments.
-        #[arg(long, conflicts_with = "users")]
-        all: bool,
-    },
-    /// Hide posted grades.
-    Hide {
-        /// The assignment, such as `cs101/hw3`.
-        assignment: AssignmentRef,
-        /// Usernames or ids; by default everyone.
-        users: Vec<String>,
-    },
+    pub reason: ReasonArg,
 }
 
 /// The arguments of `grade mark`.

@@ -1,8 +1,7 @@
-//! Runs the `grade` subcommands.
+//! The subcommands that set, explain, post and hide grades.
 
 use std::path::PathBuf;
 
-use lectern_cli::courses::section::SectionArg;
 use lectern_cli::grading::{course_grade, explanation};
 use lectern_cli::json;
 use lectern_proto::v1;
@@ -11,78 +10,30 @@ use lectern_session::{Change as _, Error, Query as _, Result, Session, input};
 use lectern_text as text;
 use serde_json::json;
 
+use super::args::SetGradeArgs;
 use super::{CourseGrade, Scores, current_attempt_and_grade, set_score};
-use crate::grading::grades::args::GradeCommand;
-use crate::grading::{bulk, rubrics, submissions};
 use crate::people::teams::latecomers;
-use crate::results::{final_grades, gradebook};
-use crate::rule_change;
 
 // MOVED
 pub use super::{excused_warning, graded_attempt};
 
-pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
-    match command {
-        GradeCommand::List { scope, section } => list(&scope, &section, session).await,
-        GradeCommand::Bulk(command) => bulk::command::run(command, session).await,
-        GradeCommand::Set {
-            assignment,
-            user,
-            score,
-            feedback,
-            feedback_file,
-            attempt,
-            waive_late,
-            only,
-            base,
-            reason,
-        } => {
-            let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
-            let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current);
-            let request = v1::SetGradeRequest {
-                feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
-                base_revision: base.unwrap_or(kept.base_revision),
-                reason: reason.reason,
-                waive_late: waive_late.unwrap_or(kept.waive_late),
-                only_this_student: only.unwrap_or(kept.only_this_student),
-                ..kept
-            };
-            set(request, session).await?;
-            latecomers::warn_after_grading(&assignment, &user, session).await;
-            Ok(())
-        }
-        GradeCommand::Explain { scope, user, posted } => explain(&scope, &user, posted, session).await,
-        GradeCommand::Recalculate { scope, users, consent, reason } => {
-            rule_change::command::recalculate(scope, users, consent, reason.reason, session).await
-        }
-        GradeCommand::Mark(args) => rubrics::command::mark(args, session).await,
-        GradeCommand::Final { course, user, percent, label, reason } => {
-            let grade = final_grades::command::parse_grade(&percent, label).map_err(Error::usage)?;
-            final_grades::command::set(
-                &course,
-                v1::SetFinalGradeRequest { user, reason: reason.reason, ..grade },
-                session,
-            )
-            .await
-        }
-        GradeCommand::Post { assignment: ScopeArg { course, assignment }, users, all } => {
-            match (assignment.is_empty(), all) {
-                (true, true) => final_grades::command::post_all(&course, session).await,
-                (true, false) => Err(Error::usage(format!(
-                    "name an assignment, such as {course}/hw1, or add --all to post all grades of the course"
-                ))),
-                (false, _) => post(&AssignmentRef { course, assignment }, users, false, session).await,
-            }
-        }
-        GradeCommand::Hide { assignment, users } => post(&assignment, users, true, session).await,
-    }
-}
-
-async fn list(scope: &ScopeArg, section: &SectionArg, session: &Session) -> Result<()> {
-    if scope.assignment.is_empty() {
-        return gradebook::command::show(&scope.course, section, session).await;
-    }
-    submissions::command::list(&AssignmentRef::new(&scope.course, &scope.assignment), false, section, session).await
+/// Runs `grade set`.
+pub async fn set(args: SetGradeArgs, session: &Session) -> Result<()> {
+    let SetGradeArgs { assignment, user, score, feedback, feedback_file, attempt, waive_late, only, base, reason } =
+        args;
+    let (latest, current) = current_attempt_and_grade(&assignment, &user, session).await?;
+    let kept = set_score(&assignment, &user, score, graded_attempt(attempt, latest, &user)?, current);
+    let request = v1::SetGradeRequest {
+        feedback: feedback_text(feedback, feedback_file)?.unwrap_or(kept.feedback),
+        base_revision: base.unwrap_or(kept.base_revision),
+        reason: reason.reason,
+        waive_late: waive_late.unwrap_or(kept.waive_late),
+        only_this_student: only.unwrap_or(kept.only_this_student),
+        ..kept
+    };
+    save(request, session).await?;
+    latecomers::warn_after_grading(&assignment, &user, session).await;
+    Ok(())
 }
 
 /// Returns the new feedback, if any was given.
@@ -93,7 +44,7 @@ fn feedback_text(feedback: Option<String>, file: Option<PathBuf>) -> Result<Opti
     }
 }
 
-async fn set(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
+async fn save(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
     let user = request.user.clone();
     let set = session.call(request).await?;
     let grade = set.grade.unwrap_or_default();
@@ -126,7 +77,8 @@ fn describe_teammates(grade: &v1::Grade, usernames: &[&str], scores: &[i64]) -> 
     same + &others.concat()
 }
 
-async fn explain(scope: &ScopeArg, user: &str, posted_only: bool, session: &Session) -> Result<()> {
+/// Runs `grade explain`.
+pub async fn explain(scope: &ScopeArg, user: &str, posted_only: bool, session: &Session) -> Result<()> {
     if posted_only && !scope.assignment.is_empty() {
         return Err(Error::usage("--posted explains the course grade; name a course, not an assignment"));
     }
@@ -170,7 +122,8 @@ fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     format!("{user}: {score} of {possible}{late} ({shown}){above}.{frozen}{automatic}{}", excused_warning(grade))
 }
 
-async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
+/// Runs `grade post` for one assignment, or `grade hide`.
+pub async fn post(assignment: &AssignmentRef, users: Vec<String>, hide: bool, session: &Session) -> Result<()> {
     let changed = super::post(assignment, users, hide).apply(session).await?.changed;
     session.show(json!({ "changed": changed }), || {
         format!("Grades of {assignment} {}: {changed}.", if hide { "hidden" } else { "posted" })
