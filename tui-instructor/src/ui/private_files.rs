@@ -1,11 +1,10 @@
-//! Reads and writes local files that only the user may access. These files hold data such as one-time codes, gradebooks
+//! Writes local files that only the user may access. These files hold data such as one-time codes, gradebooks
 //! and submissions.
 
-use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use lectern_platform::fs::{create_private_dir, private_options};
+use lectern_platform::fs::private_options;
 use lectern_session::{Change, Error, Session};
 use lectern_tui_kit::files::expand_tilde;
 use lectern_tui_kit::remote::Failure;
@@ -81,16 +80,6 @@ pub fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
         }
         _ => io_failure(path, &error),
     })
-}
-
-/// Reads a whole file.
-pub fn read(path: &Path) -> Result<Vec<u8>, Failure> {
-    fs::read(path).map_err(|error| io_failure(path, &error))
-}
-
-/// Creates a directory and any missing parents, accessible only to the user.
-pub fn make_dir(path: &Path) -> Result<(), Failure> {
-    create_private_dir(path).map_err(|error| io_failure(path, &error))
 }
 
 fn io_failure(path: &Path, error: &std::io::Error) -> Failure {

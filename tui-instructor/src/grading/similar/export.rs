@@ -45,8 +45,10 @@ const PREVIOUS_RESULT: &str = "similar-previous.jplag";
 pub struct Exported {
     /// The number of submissions, not counting earlier terms.
     pub submissions: usize,
-    language: &'static str,
-    files: Vec<(String, SyncOutcome)>,
+    /// The language that JPlag should parse.
+    pub language: &'static str,
+    /// What happened to each file.
+    pub files: Vec<(String, SyncOutcome)>,
     /// The arguments to run JPlag with.
     pub arguments: Vec<String>,
 }
