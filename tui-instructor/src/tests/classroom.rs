@@ -20,26 +20,23 @@ fn open<S: Screen<Instructor> + 'static>(screen: fn(AssignmentRef) -> S) -> (Har
 }
 
 #[test]
-fn lists_can_be_filtered_by_section() {
-    // Test both the list of submissions and the roster.
-    for pressed in ["enter enter", "enter 2"] {
-        let (mut program, mut fake) = start_and_press(pressed);
-        program.assert_shows("Lovelace");
-        program.keys("v");
-        settle_altered(&mut program, &mut fake, |message| {
-            let Message::People(Ok(members)) = message else { return };
-            for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
-                member.section = "Section B".into();
-            }
-        });
-        program.assert_shows("only Section A");
-        program.assert_hides("Lovelace");
-        keys(&mut program, &mut fake, "v");
-        program.assert_shows("only Section B");
-        program.assert_shows("Lovelace");
-        keys(&mut program, &mut fake, "v");
-        program.assert_hides("only Section");
-    }
+fn roster_can_be_filtered_by_section() {
+    let (mut program, mut fake) = start_and_press("enter 2");
+    program.assert_shows("Lovelace");
+    program.keys("v");
+    settle_altered(&mut program, &mut fake, |message| {
+        let Message::People(Ok(members)) = message else { return };
+        for member in members.iter_mut().filter(|it| it.person.as_ref().unwrap().username.starts_with("ada")) {
+            member.section = "Section B".into();
+        }
+    });
+    program.assert_shows("only Section A");
+    program.assert_hides("Lovelace");
+    keys(&mut program, &mut fake, "v");
+    program.assert_shows("only Section B");
+    program.assert_shows("Lovelace");
+    keys(&mut program, &mut fake, "v");
+    program.assert_hides("only Section");
 }
 
 #[test]

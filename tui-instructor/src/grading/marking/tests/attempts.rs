@@ -200,7 +200,7 @@ fn failed_loads_are_shown_and_repeated_on_refresh() {
     program.keys("enter");
     program.serve_with(&mut fake, |call| call.refuse::<FileContent>(unreachable_failure()));
     program.keys("n v");
-    program.assert_shows("cannot be reached");
+    program.assert_shows("Could not load the file");
     keys(&mut program, &mut fake, "ctrl-r");
     program.assert_shows("def minutes");
 }
