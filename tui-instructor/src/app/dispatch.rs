@@ -13,7 +13,7 @@ use crate::assignments::{assignment, attendance};
 use crate::autograding;
 use crate::courses::{course, materials};
 use crate::deadlines::{extensions, late_rules, late_work, outages};
-use crate::grading::{comments, graders, grades, offline, regrades, rubrics, similar, submissions};
+use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
 use crate::messages::{announcements, threads};
 use crate::people::roster::args::RosterCommand;
 use crate::people::{join_codes, roster, sections, student, teams};
@@ -52,13 +52,13 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Quiz(command) => quiz::command::run(command, &session).await,
         Command::Attendance(command) => attendance::command::run(command, &session).await,
         Command::Submission(command) => submissions::command::run(command, &session).await,
-        Command::Similar(command) => similar::run(command, &session).await,
+        Command::Similar(command) => similar::command::run(command, &session).await,
         Command::Receipt(command) => receipts::command::run(command, &session).await,
-        Command::Grade(command) => grades::command::run(command, &session).await,
+        Command::Grade(command) => super::cli::grade::run(command, &session).await,
         Command::Rubric(command) => rubrics::command::run(command, &session).await,
         Command::Grader(command) => graders::command::run(command, &session).await,
         Command::Comment(command) => comments::command::run(command, &session).await,
-        Command::Feedback(command) => offline::feedback(command, &session).await,
+        Command::Feedback(command) => offline::command::run(command, &session).await,
         Command::Gradebook(command) => gradebook::command::run(command, &session).await,
         Command::Group(command) => groups::command::run(command, &session).await,
         Command::Policy(command) => policy::command::run(command, &session).await,

@@ -1,38 +1,41 @@
 //! The destinations of the finder: courses, their screens, assignments, materials and people.
 
-use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
-use lectern_session::{Query, Result, Session};
-use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::place::{COURSE, Place};
-use lectern_tui_kit::shared::SharedScreens;
-use lectern_tui_kit::shared::calendar::CalendarScreen;
-use lectern_tui_kit::shared::courses::{self, CourseRow};
-use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::shared::notifications::NotificationList;
-use lectern_tui_kit::shared::search::SearchScreen;
-use lectern_tui_kit::text;
-
 use crate::admin::{accounts, audit};
-use crate::app::Job;
+use crate::admin::audit::screen::{Audit};
+use crate::app::{Job};
 use crate::app::course_screen::{CourseScreen, Section};
 use crate::app::model::{AssignmentRef, Model};
 use crate::app::program::{Cx, Instructor};
-use crate::assignments::assignment;
-use crate::courses::course::screen::Courses;
-use crate::grading::regrades::screen::Regrades;
-use crate::home::waiting;
-use crate::legacy::listing::screen_of;
-use crate::people::roster::Roster;
-use crate::people::student::screen::StudentScreen;
+use crate::assignments::{assignment};
+use crate::courses::course::screen::{Courses};
+use crate::deadlines::outages::screen::{Outages};
+use crate::grading::regrades::screen::{Regrades};
+use crate::home::{waiting};
+use crate::legacy::listing::{screen_of};
 use crate::people::{join_codes, roster, teams};
-use crate::quizzes::bank::screen::BankScreen;
-use crate::results::final_grades::screen::FinalGradesScreen;
-use crate::results::formulas::screen::Formulas;
-use crate::results::gradebook::statistics::StatisticsScreen;
-use crate::results::groups::screen::Groups;
-use crate::results::policy;
-use crate::ui::labels;
+use crate::people::roster::{Roster};
+use crate::people::student::screen::{StudentScreen};
+use crate::quizzes::bank::screen::{BankScreen};
+use crate::quizzes::mastery::screen::{Topics};
+use crate::results::final_grades::screen::{FinalGradesScreen};
+use crate::results::formulas::screen::{Formulas};
+use crate::results::gradebook::statistics::{StatisticsScreen};
+use crate::results::groups::screen::{Groups};
+use crate::results::{policy};
+use crate::ui::{labels};
+use lectern_proto::{v1};
+use lectern_proto::v1::{EventKind};
+use lectern_session::{Query, Result, Session};
+use lectern_tui_kit::list_screen::{ListScreen};
+use lectern_tui_kit::listing::{ListingScreen};
+use lectern_tui_kit::place::{COURSE, Place};
+use lectern_tui_kit::shared::{SharedScreens};
+use lectern_tui_kit::shared::calendar::{CalendarScreen};
+use lectern_tui_kit::shared::courses::{CourseRow, self};
+use lectern_tui_kit::shared::material::{ReaderScreen};
+use lectern_tui_kit::shared::notifications::{NotificationList};
+use lectern_tui_kit::shared::search::{SearchScreen};
+use lectern_tui_kit::{text};
 
 pub const ASSIGNMENT: &str = "assignment";
 pub const QUIZ: &str = "quiz";
@@ -61,12 +64,12 @@ type OpenFn = fn(String, &mut Cx<'_>);
 const COURSE_SCREENS: &[(&str, &str, OpenFn)] = &[
     ("New assignment", "add create", |course, cx| cx.push(assignment::form::create(&course, cx.model))),
     ("Question bank", "quiz items", |course, cx| cx.push(BankScreen::new(&course))),
-    ("Regrade requests", "regrades", |course, cx| cx.push(screen_of(Regrades::new(&course)))),
+    ("Regrade requests", "regrades", |course, cx| cx.push(ListScreen::new(Regrades::new(&course)))),
     ("Extension requests", "more time", |course, cx| cx.push(crate::deadlines::extensions::requests::list(&course))),
     ("Late rules", "penalty policy", |course, cx| cx.push(crate::deadlines::late_rules::screen::list(&course))),
     ("Late days", "allowances", |course, cx| cx.push(crate::deadlines::late_rules::balances::list(&course))),
     ("Groups and weights", "policy drops scheme", |course, cx| cx.push(screen_of(Groups { course }))),
-    ("Formulas", "columns result table", |course, cx| cx.push(screen_of(Formulas { course }))),
+    ("Formulas", "columns result table", |course, cx| cx.push(ListScreen::new(Formulas::new(&course)))),
     ("Final grades", "registrar end of term", |course, cx| cx.push(FinalGradesScreen::new(&course))),
     ("Statistics", "histogram distribution", |course, cx| {
         cx.push(StatisticsScreen::new(AssignmentRef { course, assignment: String::new() }));

@@ -16,6 +16,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::concerns;
@@ -341,7 +342,7 @@ impl Screen<Instructor> for HomeScreen {
             REQUESTS => self.open(open::late_work_requests, cx),
             REGRADES => {
                 if let Some(course) = self.course_for_regrades() {
-                    cx.push(screen_of(Regrades::new(&course.slug)));
+                    cx.push(ListScreen::new(Regrades::new(&course.slug)));
                 }
             }
             WAITING => self.open_work_to_grade(cx),

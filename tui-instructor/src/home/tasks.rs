@@ -5,6 +5,7 @@ use crate::grading::marking::queue::{QueueScreen};
 use crate::grading::regrades::screen::{Regrades};
 use crate::legacy::listing::{screen_of};
 use lectern_proto::{v1};
+use lectern_tui_kit::list_screen::{ListScreen};
 use lectern_tui_kit::render_context::{RenderContext};
 use lectern_tui_kit::{text};
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -63,7 +64,7 @@ impl Task {
             (Kind::Extensions, _) => cx.push(crate::deadlines::extensions::requests::list(course)),
             (Kind::LateWork, _) => open::late_work_requests(course, cx),
             (Kind::Threads, _) => open::unanswered_threads(course, cx),
-            (Kind::Regrades, _) => cx.push(screen_of(Regrades::new(course))),
+            (Kind::Regrades, _) => cx.push(ListScreen::new(Regrades::new(course))),
             (Kind::Grade, Some(assignment)) => cx.push(QueueScreen::new(assignment).ungraded_only()),
             (Kind::Post, Some(assignment)) => cx.push(QueueScreen::new(assignment)),
             _ => open::course(course, cx),

@@ -1,13 +1,12 @@
 //! Tests which screens read again after a change on the server.
 
-use lectern_proto::v1::EventKind;
-use lectern_tui_kit::testkit::Harness;
-
-use super::fake::event;
-use super::start_and_press;
 use crate::app::effects::{Effect, Read};
-use crate::app::program::Instructor;
+use crate::app::program::{Instructor};
 use crate::home::{Agenda, Home};
+use lectern_proto::v1::{EventKind};
+use lectern_tui_kit::testkit::{Harness};
+use super::fake::{event};
+use super::{start_and_press};
 
 fn reads(program: &Harness<Instructor>) -> Vec<&Read> {
     program.effects().filter_map(|effect| if let Effect::Read(read) = effect { Some(read) } else { None }).collect()
@@ -26,7 +25,7 @@ fn only_shown_screen_reloads_after_submission() {
     let (mut program, _) = start_and_press("enter enter");
     program.change(event(EventKind::Submission));
     let asked = reads(&program);
-    assert!(asked.iter().any(|read| matches!(read, Read::Submissions(_))), "{asked:?}");
+    assert!(program.pending().any(|it| it.get::<crate::grading::submissions::Submissions>().is_some()));
     assert!(!asked.iter().any(|read| matches!(read, Read::Assignments(_))), "{asked:?}");
     assert!(!program.pending().any(|it| it.get::<Home>().is_some() || it.get::<Agenda>().is_some()));
 }

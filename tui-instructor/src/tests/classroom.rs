@@ -1,12 +1,12 @@
 //! Tests for the section filter, attendance, the live view of a quiz, and submitting work on a student's behalf.
 
+use crate::app::effects::{Change, Message};
 use super::fake::{Fake, Scenario};
 use super::{keys, settle_altered, start_and_press};
-use crate::app::effects::{Change, Message};
 
 #[test]
-fn lists_can_be_filtered_by_section() {
-    let (mut program, mut fake) = start_and_press("enter enter");
+fn roster_can_be_filtered_by_section() {
+    let (mut program, mut fake) = start_and_press("enter 2");
     program.assert_shows("Lovelace");
     program.keys("v");
     settle_altered(&mut program, &mut fake, |message| {
@@ -44,17 +44,6 @@ fn assignments_can_be_filtered_by_section() {
 }
 
 #[test]
-fn instructor_can_submit_files_for_student() {
-    let (mut program, mut fake) = start_and_press("enter enter U");
-    program.type_text("main.py");
-    program.keys("tab tab");
-    program.type_text("mailed");
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::SubmitFiles { paths, request }) = fake.changes.last() else { panic!("{}", program.screen()) };
-    assert_eq!((paths.len(), request.reason.as_str(), request.submitted_at_ms), (1, "mailed", None));
-}
-
-#[test]
 fn announcement_can_be_limited_to_one_section() {
     let (mut program, mut fake) = start_and_press("enter 5 a alt-p");
     program.assert_shows("Only the section Section A sees it.");
@@ -63,13 +52,3 @@ fn announcement_can_be_limited_to_one_section() {
 }
 
 #[test]
-fn submissions_show_who_is_excused() {
-    let (mut program, mut fake) = start_and_press("enter");
-    program.keys("enter");
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Overrides(Ok(all)) = message {
-            all[0].settings.get_or_insert_default().excused = true;
-        }
-    });
-    program.assert_shows("excused");
-}

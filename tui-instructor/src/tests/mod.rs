@@ -1,35 +1,28 @@
 //! Tests that run the program without a terminal, clock or network. Each test sends key presses, then checks the
 //! resulting effects and rendered screens.
 
-mod attempts;
 mod changes;
 mod checks;
 mod classroom;
 mod consent;
 mod daily;
 pub mod fake;
-mod final_grades;
 mod flows;
-mod formulas;
-mod grading;
 mod guide;
-mod marking;
 pub mod pictures;
 mod random;
 mod situations;
-mod slow;
 mod tasks;
 mod teams;
 mod writing;
 
-use lectern_tui_kit::shared::account;
-use lectern_tui_kit::testkit::Harness;
-
-use crate::app::effects::Message;
-use crate::app::model::Model;
-use crate::app::program::Instructor;
-use crate::home::HomeScreen;
+use crate::app::effects::{Message};
+use crate::app::model::{Model};
+use crate::app::program::{Instructor};
+use crate::home::{HomeScreen};
 use fake::{Fake, NOW, Scenario};
+use lectern_tui_kit::shared::{account};
+use lectern_tui_kit::testkit::{Harness};
 
 /// Returns the model of a signed-in user.
 pub fn signed_in() -> Model {

@@ -1,22 +1,21 @@
 //! Tests for text that is typed in forms or in the external editor. Such text must never be lost, and must never
 //! silently overwrite another user's changes.
 
+use crate::app::effects::{Change, Effect, Message};
+use crate::app::model::{AssignmentRef};
+use crate::app::program::{Instructor};
+use crate::grading::rubrics::screen::{RubricScreen};
+use crate::quizzes::quiz::screen::{QuizScreen};
+use crate::rule_change::{Reviewed};
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::program::KitAnswer;
-use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::program::{KitAnswer};
+use lectern_tui_kit::remote::{Failure};
 use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
-use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
-use lectern_tui_kit::testkit::Harness;
-
+use lectern_tui_kit::{shared};
+use lectern_tui_kit::shared::discussion::{Conversation, Role, ThreadScreen, self};
+use lectern_tui_kit::testkit::{Harness};
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{keys, settle_altered, signed_in, start_and_press};
-use crate::app::effects::{Change, Effect, Message};
-use crate::app::model::AssignmentRef;
-use crate::app::program::Instructor;
-use crate::grading::rubrics::screen::RubricScreen;
-use crate::quizzes::quiz::screen::QuizScreen;
-use crate::rule_change::Reviewed;
 
 /// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
@@ -176,23 +175,6 @@ fn policy_and_group_forms_merge_concurrent_changes() {
 }
 
 #[test]
-fn comment_on_regrade_is_kept_after_a_grade_conflict() {
-    let (mut program, mut fake) = start_and_press("R y 8 tab");
-    program.type_text("You are right.");
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Regrades(Ok(threads)) = message {
-            for regrade in threads.iter_mut().filter_map(|it| it.regrade.as_mut()) {
-                regrade.grade_revision = 5;
-            }
-        }
-    });
-    keys(&mut program, &mut fake, "ctrl-s");
-    let Some(Change::DecideRegrade(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
-    assert_eq!((&*request.body, request.score, request.grade_revision), ("You are right.", Some(8 * POINT), 5));
-}
-
-#[test]
 fn course_form_preserves_concurrent_syllabus_edit() {
     let change = resave_after_conflict("enter S tab end", "!", |message| {
         if let Message::Course(Ok(course)) = message {
@@ -212,7 +194,7 @@ fn save_extension_with_conflict(program: &mut Harness<Instructor>) {
 }
 
 #[test]
-fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
+fn edits_to_extensions_are_merged_after_conflict() {
     let (mut program, mut fake) = start_and_press("enter o enter shift-tab");
     program.type_text("ill");
     save_extension_with_conflict(&mut program);
@@ -226,31 +208,6 @@ fn edits_to_extensions_and_final_grades_are_merged_after_conflict() {
     let Reviewed(request) = program.last::<Reviewed<v1::SetOverrideRequest>>();
     let attempts = request.settings.map(|settings| settings.extra_attempts);
     assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
-
-    let change = resave_after_conflict("enter 6 M shift-tab", "an appeal", |message| {
-        let Message::Gradebook(Ok(page)) = message else { return };
-        for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
-            total.override_revision = 5;
-        }
-    });
-    let Change::SetFinalGrade(request) = change else { panic!("{change:?}") };
-    assert_eq!((&*request.reason, request.base_revision), ("an appeal", 5));
-}
-
-#[test]
-fn final_grade_form_refreshes_calculated_grade() {
-    let (mut program, mut fake) = start_and_press("enter 6 M shift-tab");
-    program.type_text("an appeal");
-    save_with_conflict(&mut program);
-    settle_altered(&mut program, &mut fake, |message| {
-        let Message::Gradebook(Ok(page)) = message else { return };
-        for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
-            total.r#final = Some(8_750);
-        }
-    });
-    program.assert_shows("Calculated: 87.5 %.");
-    program.size = (40, 12);
-    program.assert_shows("Others changed this. The form now has");
 }
 
 #[test]

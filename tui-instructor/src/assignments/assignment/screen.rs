@@ -16,6 +16,7 @@ use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, SELECT_ROW};
 use lectern_proto::{v1};
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::confirmed_change::{ConfirmedChange};
+use lectern_tui_kit::list_screen::{ListScreen};
 use lectern_tui_kit::listing::{Listing};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{RenderContext};
@@ -215,7 +216,7 @@ impl Listing<Instructor> for Assignments {
                 crate::people::roster::load(&self.course, cx);
                 cx.push(crate::deadlines::extensions::screen::list(&hw(assignment)));
             }
-            (ADMISSIONS, Some(assignment)) => cx.push(screen_of(Admissions { hw: hw(assignment) })),
+            (ADMISSIONS, Some(assignment)) => cx.push(ListScreen::new(Admissions::new(hw(assignment)))),
             (QUIZ, Some(assignment)) => cx.push(QuizScreen::new(hw(assignment))),
             (LIVE_QUIZ, Some(assignment)) => {
                 cx.push(crate::quizzes::proctoring::screen::LiveQuizScreen::new(hw(assignment)))
