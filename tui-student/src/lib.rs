@@ -1,31 +1,34 @@
 //! `lectern-student`, the program that students use to follow courses, submit work, take quizzes and see grades.
 //!
-//! With a subcommand, it runs once and exits: `cli` defines the arguments and `commands` implements them. Without a
-//! subcommand, it opens a full-screen interface built on `lectern_tui_kit`. There, `screens` draws and handles input,
-//! `model` holds shared state, `effects` does all I/O, and `program` connects them to the event loop.
+//! With a subcommand, it runs once and exits. Without one, it opens a full-screen interface built on `lectern_tui_kit`.
 //!
-//! Start with `commands::run` for a subcommand, or `program::Student` for the full-screen interface.
+//! Each feature has a folder: its operations in `mod.rs`, its subcommands in `args` and `command`, and its screens and
+//! their `keys`. `app` joins the features, and `ui` has what several of them use. Start with `app::dispatch::run` for a
+//! subcommand, or `app::program::Student` for the full-screen interface.
 
-mod actions;
-mod answers;
-mod cli;
-mod commands;
+mod app;
+mod assignments;
+mod attendance;
+mod chat;
+mod checks;
+mod courses;
 mod drafts;
-mod echoes;
-mod effects;
-mod failed_test;
-mod guest;
-mod labels;
-mod last_home;
-mod model;
-mod places;
-mod program;
-mod screens;
+mod extensions;
+mod grades;
+mod home;
+mod mirror;
+mod own_data;
+mod practice;
+mod quizzes;
 pub mod simulation;
-mod stale_home;
-mod tasks;
+mod ssh_keys;
+mod submissions;
+mod submit;
+mod teams;
 #[cfg(test)]
 mod tests;
+mod ui;
+mod workbench;
 
 use std::process::ExitCode;
 
@@ -33,9 +36,10 @@ use lectern_session::args::GlobalArgs;
 use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
 
-use effects::Env;
-use model::Model;
-use screens::home::Home;
+use crate::app::{cli, dispatch, guest};
+use app::effects::Env;
+use app::model::Model;
+use home::screen::Home;
 
 /// Runs `lectern-student`.
 pub fn main() -> ExitCode {
@@ -57,7 +61,7 @@ fn run() -> ExitCode {
         Some(command) => {
             let saves_profile = matches!(&command, cli::Command::Shared(shared) if shared.saves_profile());
             let global = GlobalArgs { saves_profile, ..cli.global };
-            lectern_session::run(command, |_| global.clone(), commands::run)
+            lectern_session::run(command, |_| global.clone(), dispatch::run)
         }
         None => full_screen(&cli),
     }

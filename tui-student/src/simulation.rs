@@ -17,10 +17,12 @@ use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{Issued, Work};
 use lectern_tui_kit::shared::account;
 
-use crate::effects::{Effect, Env, Message, SubmitResult};
-use crate::model::Model;
-use crate::program::Student;
-use crate::screens::home::Home;
+use crate::app::effects::{Effect, Env, Message};
+use crate::app::model::Model;
+use crate::app::program::Student;
+use crate::courses::SavedAssignment;
+use crate::home::screen::Home;
+use crate::submit::sending::SubmitResult;
 
 /// Something that the student can see.
 #[derive(Debug)]
@@ -63,7 +65,7 @@ pub struct Simulation {
 }
 
 impl Simulation {
-    /// Opens the program on the home screen. Must be called within a Tokio runtime.
+    /// Opens the program on the home screen. Must be called within a Tokio `LocalSet`.
     pub fn open(session: Session) -> Self {
         let client = session.client().clone();
         let model = Model::new(account::State::from_session(&session));
@@ -115,10 +117,11 @@ impl Simulation {
     fn start(&mut self, issued: Vec<Issued<Student>>) {
         for issued in issued {
             let work = match &issued.work {
-                Work::Program(Effect::Home | Effect::Read(_) | Effect::OpenDraft { .. }) => Some(Pending::Read),
+                Work::Program(Effect::ReloadDraft(_) | Effect::OpenDraft { .. }) => Some(Pending::Read),
                 Work::Program(Effect::ScanFiles(_)) | Work::Kit(_) => Some(Pending::LocalRead),
                 Work::Program(Effect::SaveDraft { text, .. }) => Some(Pending::Save { text: text.clone() }),
                 Work::Program(Effect::Submit(_)) => Some(Pending::Submit),
+                Work::Operation(operation) if operation.get::<SavedAssignment>().is_some() => Some(Pending::LocalRead),
                 Work::Operation(operation) => (!operation.is_change()).then_some(Pending::Read),
                 Work::Program(_) => None,
             };
@@ -134,6 +137,10 @@ impl Simulation {
                 _ => None,
             },
             Input::Incoming(Incoming::Message { request, message, .. }) => self.interpret(*request, message),
+            Input::Incoming(Incoming::Answer(_, Ok(output))) => {
+                output.downcast_ref().map(|home: &v1::GetHomeResponse| Observation::Unread(home.unread.clone()))
+            }
+            Input::Incoming(Incoming::Answer(_, Err(failure))) => Some(Observation::Failed(failure.sentence())),
             _ => None,
         };
         self.observations.extend(observation);
@@ -142,7 +149,6 @@ impl Simulation {
     fn interpret(&self, request: RequestId, message: &Message) -> Option<Observation> {
         let failed = |failure: &Failure| Observation::Failed(failure.sentence());
         Some(match (message, self.pending.get(&request)?) {
-            (Message::Home(Ok(home)), _) => Observation::Unread(home.unread.clone()),
             (Message::DraftSaved(Ok(_)), (Pending::Save { text }, began)) => {
                 Observation::DraftSaved { text: text.clone(), sent_at: *began }
             }
@@ -152,10 +158,7 @@ impl Simulation {
                 accepted.receipt.as_ref().map_or_else(failed, |_| submitted)
             }
             (
-                Message::Home(Err(failure))
-                | Message::Assignment(Err(failure))
-                | Message::Attempts(Err(failure))
-                | Message::ServerDraft(Err(failure))
+                Message::ServerDraft(Err(failure))
                 | Message::DraftSaved(Err(failure))
                 | Message::HandedIn { outcome: Err(failure), .. },
                 _,

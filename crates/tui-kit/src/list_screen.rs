@@ -5,6 +5,7 @@ use ratatui::layout::Rect;
 
 use crate::action::{Action, OPEN, Scope};
 use crate::operation::{LiveData, Query};
+use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen, Unsaved};
 use crate::shared::SharedScreens;
@@ -72,6 +73,9 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
 
     /// Called when the list or one of the listing's own tickets has got its result.
     fn answered(&mut self, _rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) {}
+
+    /// Handles a message from an effect that the listing requested.
+    fn received(&mut self, _request: RequestId, _message: P::Message, _rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) {}
 
     /// Called when the screen above this one closes. Use this to pick up any result that the closed screen left in the
     /// model.
@@ -167,6 +171,10 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
             self.listing.store_in_cache(value, cx.model);
         }
         self.listing.answered(&mut self.rows, cx);
+    }
+
+    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        self.listing.received(request, message, &mut self.rows, cx);
     }
 
     fn saved(&mut self) {

@@ -1,17 +1,22 @@
-//! Tests the `List` widget inside a screen: its requests, its output, and its handling of keys and clicks.
+//! Tests the `LiveTable` widget inside a screen: its requests, its output, and its handling of keys and clicks.
 
 use std::sync::Arc;
 
 use lectern_client::WatchItem;
+use lectern_proto::v1;
 use lectern_session::Session;
-use lectern_tui_kit::action::{Action, LIST, OPEN, REFRESH, Scope};
+use lectern_tui_kit::action::{Action, LIST, OPEN, Scope, TOP};
+use lectern_tui_kit::operation::{LiveData, Query};
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen, Tone};
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::discussion::Role;
+use lectern_tui_kit::shared::{SharedScreens, account};
 use lectern_tui_kit::testkit::Harness;
 use lectern_tui_kit::widgets::Part;
-use lectern_tui_kit::widgets::list::List;
+use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -21,43 +26,86 @@ const SCOPE: Scope = Scope { name: "people", title: "People", groups: &[&LIST] }
 #[derive(Debug)]
 struct People;
 
-#[derive(Debug, PartialEq)]
-struct Load;
+#[derive(Clone, Debug)]
+struct Names;
+
+impl Query for Names {
+    type Output = Vec<Name>;
+    const EVENTS: &[v1::EventKind] = &[];
+
+    async fn run(&self, _session: &Session) -> lectern_session::Result<Vec<Name>> {
+        unreachable!("the tests answer it")
+    }
+}
 
 type Name = &'static str;
 type Answer = Result<Vec<Name>, Failure>;
 
 impl Program for People {
-    type Model = ();
-    type Effect = Load;
-    type Message = Answer;
+    type Model = account::State;
+    type Effect = shared::Effect;
+    type Message = shared::Message;
     type Env = Arc<Session>;
     const NAME: &'static str = "people";
     const SCOPES: &'static [Scope] = &[SCOPE];
 
-    async fn perform(_env: Arc<Session>, _effect: Load, _reply: Reply<Self>) {}
+    async fn perform(_env: Arc<Session>, _effect: shared::Effect, _reply: Reply<Self>) {}
 
-    fn is_change(_effect: &Load) -> bool {
+    fn is_change(_effect: &shared::Effect) -> bool {
         false
     }
 
-    fn received(_request: RequestId, _answer: Answer, _cx: &mut Cx<'_, Self>) {}
+    fn received(_request: RequestId, _message: shared::Message, _cx: &mut Cx<'_, Self>) {}
 
-    fn headline((): &()) -> String {
+    fn headline(_model: &account::State) -> String {
         "zoe".into()
     }
 }
 
-/// A test screen that lists names. Opening a name shows a toast, but `bob` can't be opened.
+impl SharedScreens for People {
+    const ROLE: Role = Role::Student;
+
+    fn session(env: &Arc<Session>) -> &Session {
+        env
+    }
+
+    fn course_id<'a>(_model: &'a account::State, _slug: &str) -> Option<&'a str> {
+        None
+    }
+
+    fn effect(effect: shared::Effect) -> shared::Effect {
+        effect
+    }
+
+    fn message(message: shared::Message) -> shared::Message {
+        message
+    }
+
+    fn into_shared(message: shared::Message) -> Option<shared::Message> {
+        Some(message)
+    }
+
+    fn account(model: &mut account::State) -> &mut account::State {
+        model
+    }
+
+    fn signed_in(_cx: &mut Cx<'_, Self>, _user: v1::User) {}
+
+    fn signed_in_again(_cx: &mut Cx<'_, Self>) {}
+
+    fn open_assignment(_cx: &mut Cx<'_, Self>, _course: &str, _assignment: &str) {}
+}
+
+/// A test screen that lists names. `g` replaces its query. Opening a name shows a toast, but `bob` can't be opened.
 struct Roster {
-    list: List<Name>,
+    list: LiveTable<Names, Name>,
 }
 
 impl Default for Roster {
     fn default() -> Self {
         let columns = vec![Column::new("name", Width::Fill(1), |name: &Name, _| Line::raw(*name))];
         let table = Table::new(columns, |name: &Name| (*name).to_owned(), "Nobody is here yet.");
-        Self { list: List::new(table, "the people") }
+        Self { list: LiveTable::new(Names, table, "the people") }
     }
 }
 
@@ -74,16 +122,16 @@ impl Screen<People> for Roster {
         &SCOPE
     }
 
-    fn title(&self, (): &()) -> String {
+    fn title(&self, _model: &account::State) -> String {
         "people".into()
     }
 
-    fn disabled(&self, action: &Action, (): &()) -> Option<String> {
+    fn disabled(&self, action: &Action, _model: &account::State) -> Option<String> {
         (*action == OPEN && self.list.selected() == Some(&"bob")).then(|| "Bob is asleep.".into())
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, People>) {
-        self.list.ask(cx, Load);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<People>> {
+        vec![&mut self.list]
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, People>) -> bool {
@@ -93,7 +141,7 @@ impl Screen<People> for Roster {
                     cx.toast(Tone::Good, format!("This is {name}."));
                 }
             }
-            REFRESH => self.list.ask(cx, Load),
+            TOP => self.list.live().set(Names),
             _ => return self.list.act(action),
         }
         true
@@ -107,26 +155,19 @@ impl Screen<People> for Roster {
         Some(&mut self.list)
     }
 
-    fn received(&mut self, request: RequestId, answer: Answer, cx: &mut Cx<'_, People>) {
-        if let Some(names) = self.list.finish(request, answer) {
+    fn answered(&mut self, cx: &mut Cx<'_, People>) {
+        if let Some(names) = self.list.live().arrived() {
             cx.toast(Tone::Plain, format!("{} came.", names.len()));
         }
-        if self.list.is_stale() {
-            self.list.ask(cx, Load);
-        }
     }
 
-    fn changed(&mut self, _change: &WatchItem, cx: &mut Cx<'_, People>) {
-        self.list.ask(cx, Load);
-    }
-
-    fn view(&self, (): &(), area: Rect, canvas: &mut Canvas<'_>) {
+    fn view(&self, _model: &account::State, area: Rect, canvas: &mut Canvas<'_>) {
         self.list.view(area, canvas);
     }
 }
 
 fn harness(roster: Roster) -> Harness<People> {
-    Harness::new((), roster, 1_000_000)
+    Harness::new(account::State::signed_in("zoe"), roster, 1_000_000)
 }
 
 /// Returns a harness whose list has already loaded `names`.
@@ -138,8 +179,7 @@ fn loaded_harness(roster: Roster, names: &[Name]) -> Harness<People> {
 
 /// Responds to the oldest pending request.
 fn answer(people: &mut Harness<People>, answer: Answer) {
-    let request = people.take(|_| true).expect("the list sent a request");
-    people.finish(&request, vec![answer]);
+    people.answer_query::<Names>(answer);
 }
 
 /// Returns the index of the first screen row that contains `text`.
@@ -156,22 +196,23 @@ fn reloads_once_if_data_changes_while_loading() {
     for index in 1..=50 {
         people.change(WatchItem::Resync { index });
     }
-    assert_eq!(people.effects().count(), 1);
+    assert_eq!(people.pending().count(), 1);
     answer(&mut people, Ok(vec!["ada"]));
     people.assert_shows("ada");
-    assert_eq!(people.effects().count(), 1, "a possibly stale response triggers a reload");
+    assert_eq!(people.pending().count(), 1, "a possibly stale response triggers a reload");
     answer(&mut people, Ok(vec!["ada", "cleo"]));
     people.assert_shows("cleo");
-    assert_eq!(people.effects().count(), 0, "nothing changed since");
+    assert_eq!(people.pending().count(), 0, "nothing changed since");
 }
 
 #[test]
-fn ignores_unexpected_response() {
+fn ignores_answer_to_replaced_query() {
     let mut people = harness(Roster::default());
-    let request = people.take(|_| true).expect("the list sent a request");
-    people.finish(&request, vec![Ok(vec!["ada"]), Ok(vec!["ada", "bob", "cleo"])]);
-    people.assert_shows("1 came.");
+    people.keys("g");
+    answer(&mut people, Ok(vec!["ada", "bob", "cleo"]));
     people.assert_hides("cleo");
+    answer(&mut people, Ok(vec!["ada"]));
+    people.assert_shows("1 came.");
 }
 
 #[test]
@@ -204,7 +245,7 @@ fn shows_cached_rows_and_still_reloads() {
     roster.list.set_cached(Some(vec!["ada"]));
     let people = harness(roster);
     people.assert_shows("ada");
-    assert_eq!(people.effects().count(), 1);
+    assert_eq!(people.pending().count(), 1);
 }
 
 #[test]

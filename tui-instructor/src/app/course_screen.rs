@@ -7,6 +7,7 @@ use lectern_cli::courses::course::{describe_storage, is_nearly_full};
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::program::KitAnswer;
@@ -33,6 +34,7 @@ use crate::legacy::listing::screen_of;
 use crate::legacy::section_filter::BySection;
 use crate::people::roster::screen::People;
 use crate::results::gradebook::screen::GradebookSection;
+use crate::ui::filtered::Filtered;
 use crate::ui::keys::{
     ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, OUTAGES, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE,
 };
@@ -129,19 +131,19 @@ impl CourseScreen {
         Self { open_threads_only: true, ..Self::new(slug, Section::Threads) }
     }
 
-    fn create_section(&self, section: Section, model: &Model) -> Box<dyn Screen<Instructor>> {
+    fn create_section(&self, section: Section) -> Box<dyn Screen<Instructor>> {
         let slug = self.slug.as_str();
-        let id = model.course_id(slug).map(ToOwned::to_owned);
+
         match section {
             Section::Assignments => Box::new(ListingScreen::new(BySection::new(Assignments::new(slug), slug))),
             Section::People => Box::new(screen_of(People { course: slug.to_owned() })),
             Section::Materials => Box::new(screen_of(Materials { course: slug.to_owned() })),
-            Section::Threads => Box::new(ListingScreen::new(BySection::new(
-                Threads::new(slug, id, Role::Staff, &THREADS_SCOPE).open_only(self.open_threads_only),
+            Section::Threads => Box::new(ListScreen::new(Filtered::new(
+                Threads::new(slug, Role::Staff, &THREADS_SCOPE).open_only(self.open_threads_only),
                 slug,
             ))),
-            Section::Announcements => Box::new(ListingScreen::new(BySection::new(
-                Announcements::new(slug, id, Role::Staff, &ANNOUNCEMENTS_SCOPE),
+            Section::Announcements => Box::new(ListScreen::new(Filtered::new(
+                Announcements::new(slug, Role::Staff, &ANNOUNCEMENTS_SCOPE),
                 slug,
             ))),
             Section::Gradebook => Box::new(GradebookSection::new(slug)),
@@ -154,7 +156,7 @@ impl CourseScreen {
     fn show(&mut self, index: usize, cx: &mut Cx<'_>) {
         self.active_tab = index % Section::ALL.len();
         if self.sections[self.active_tab].is_none() {
-            let mut section = self.create_section(Section::ALL[self.active_tab], cx.model);
+            let mut section = self.create_section(Section::ALL[self.active_tab]);
             section.opened(cx);
             self.sections[self.active_tab] = Some(section);
         }

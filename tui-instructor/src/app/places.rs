@@ -1,7 +1,7 @@
 //! The destinations of the finder: courses, their screens, assignments, materials and people.
 
 use lectern_proto::v1;
-use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
@@ -193,7 +193,7 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
             let courses = home.flat_map(|home| &home.courses).map(|course| course.slug.clone()).collect();
             cx.push(screen_of(WorkToGrade { courses }));
         }
-        (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
+        (_, "notifications") => cx.push(ListScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
         (_, "courses") => cx.push(screen_of(Courses)),
         (_, "accounts") => cx.push(screen_of(Accounts)),

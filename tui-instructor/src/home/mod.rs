@@ -13,7 +13,7 @@ use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope, panel_index};
-use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::concerns;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -335,8 +335,8 @@ impl Screen<Instructor> for HomeScreen {
                     self.invitation_reply.ask(&invitation, false, cx);
                 }
             }
-            account::TOKENS => cx.push(ListingScreen::new(account::Tokens::default())),
-            NOTIFICATIONS => cx.push(ListingScreen::new(NotificationList::default())),
+            account::TOKENS => cx.push(ListScreen::new(account::Tokens::default())),
+            NOTIFICATIONS => cx.push(ListScreen::new(NotificationList::default())),
             SEARCH => cx.push(SearchScreen::new("")),
             CALENDAR => cx.push(CalendarScreen::default()),
             COPY_COURSE => {

@@ -406,9 +406,9 @@ fn open_threads_task_lists_only_those() {
 
 #[test]
 fn threads_key_lists_what_home_counts() {
-    use lectern_tui_kit::shared::{self, discussion};
+    use lectern_cli::messages::threads::ThreadList;
 
-    let (mut program, mut fake) = start_and_press("");
+    let (mut program, _) = start_and_press("");
     program.keys("t");
     let open = |number, title: &str| v1::Thread {
         number,
@@ -416,16 +416,11 @@ fn threads_key_lists_what_home_counts() {
         state: v1::ThreadState::Open.into(),
         ..Default::default()
     };
-    super::settle_altered(&mut program, &mut fake, |message| {
-        let Message::Shared(shared::Message::Discussion(discussion::Message::Threads(Ok(threads)))) = message else {
-            return;
-        };
-        *threads = vec![
-            open(1, "About ties"),
-            v1::Thread { regrade: Some(v1::Regrade::default()), ..open(2, "Regrade of hello") },
-            v1::Thread { asked_of: v1::AskedOf::Tutor.into(), held_answers: 1, ..open(3, "Held answer") },
-        ];
-    });
+    program.answer_query::<ThreadList>(Ok(vec![
+        open(1, "About ties"),
+        v1::Thread { regrade: Some(v1::Regrade::default()), ..open(2, "Regrade of hello") },
+        v1::Thread { asked_of: v1::AskedOf::Tutor.into(), held_answers: 1, ..open(3, "Held answer") },
+    ]));
     program.assert_shows("About ties");
     program.assert_shows("Held answer");
     program.assert_hides("Regrade of hello");

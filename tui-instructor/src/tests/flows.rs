@@ -309,19 +309,8 @@ fn restores_unsent_reply_draft() {
 fn thread_moderation_asks_for_confirmation() {
     let (mut program, mut fake) = start_and_press("enter 4 enter m x");
     program.assert_shows("Hide message 1 by");
-    let mut sent = Vec::new();
-    for key in ["y", "p", "y"] {
-        program.keys(key);
-        program.settle(|effect| {
-            if let Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { change, .. })) = effect {
-                sent.push(change.clone());
-            }
-            fake.answer(effect)
-        });
-    }
-    let [discussion::Change::Hide(hidden), discussion::Change::MakePrivate(private)] = &sent[..] else {
-        panic!("{sent:?}")
-    };
+    keys(&mut program, &mut fake, "y p y");
+    let (hidden, private) = (program.last::<v1::HideMessageRequest>(), program.last::<v1::MakeThreadPrivateRequest>());
     assert_eq!((hidden.number, hidden.message, hidden.withdraw), (12, 1, false));
     assert_eq!((private.course.as_str(), private.number), ("cs101", 12));
 }
@@ -346,12 +335,12 @@ fn edits_announcement_and_shows_latest_version() {
     assert_eq!(request.base_revision, Some(0));
     program.assert_shows("The announcement is changed.");
     program.change(event(v1::EventKind::Announcement));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Shared(shared::Message::Discussion(discussion::Message::Announcement(Ok(it)))) = message {
-            it.edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
-            it.edited_at_ms = Some(NOW);
-        }
-    });
+    let edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
+    program.answer_query::<discussion::AnnouncementDetails>(Ok(v1::Announcement {
+        edited_by,
+        edited_at_ms: Some(NOW),
+        ..crate::tests::fake::data::announcement()
+    }));
     program.assert_shows("edited by Tom Kilburn");
 }
 

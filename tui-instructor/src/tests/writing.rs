@@ -1,6 +1,7 @@
 //! Tests for text that is typed in forms or in the external editor. Such text must never be lost, and must never
 //! silently overwrite another user's changes.
 
+use lectern_cli::messages::threads::ThreadMessages;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
@@ -304,18 +305,11 @@ fn form_switches_to_editing_if_new_item_already_exists() {
     );
 }
 
-/// Returns a responder that serves a thread with one tutor answer. `revision` is the number of staff corrections to
-/// that answer.
-fn serve_tutor_thread(revision: u32) -> impl Fn(&Effect) -> Option<Vec<Message>> {
+/// Loads a thread with one tutor answer. `revision` is the number of staff corrections to that answer.
+fn serve_tutor_thread(program: &mut Harness<Instructor>, revision: u32) {
     let tutor = Some(v1::TutorAnswer::default());
     let answer = v1::ThreadMessage { number: 2, body: "It ends.".into(), tutor, revision, ..Default::default() };
-    let conversation = Conversation { messages: vec![answer], ..Conversation::default() };
-    move |effect| {
-        let is_thread_read =
-            matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Thread { .. })));
-        let thread = || discussion::Message::Thread(Ok(conversation.clone()));
-        is_thread_read.then(|| vec![Message::Shared(shared::Message::Discussion(thread()))])
-    }
+    program.answer_query::<ThreadMessages>(Ok(Conversation { messages: vec![answer], ..Conversation::default() }));
 }
 
 fn is_thread_change(effect: &Effect) -> bool {
@@ -332,12 +326,12 @@ fn stale_refusal(message: &str) -> Vec<Message> {
 fn conflicting_tutor_correction_needs_second_save() {
     let mut program: Harness<Instructor> =
         Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
-    program.settle(serve_tutor_thread(0));
+    serve_tutor_thread(&mut program, 0);
     let correct = |program: &mut Harness<Instructor>, text: &str| {
         program.keys("w");
         let editor = program.take_kit().expect("an editor is open");
         program.change(event(v1::EventKind::Thread));
-        program.settle(serve_tutor_thread(1));
+        serve_tutor_thread(program, 1);
         program.finish_kit(&editor, KitAnswer::Edited(Ok(text.into())));
         (editor, program.take(is_thread_change).expect("the change is sent"))
     };
@@ -361,7 +355,7 @@ fn conflicting_tutor_correction_needs_second_save() {
 fn unsent_correction_of_tutor_answer_is_kept_until_discarded() {
     let mut program: Harness<Instructor> =
         Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
-    program.settle(serve_tutor_thread(0));
+    serve_tutor_thread(&mut program, 0);
     let is_correction_recall = |effect: &Effect| {
         let Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { about, .. })) = effect else {
             return false;
@@ -384,7 +378,7 @@ fn unsent_correction_of_tutor_answer_is_kept_until_discarded() {
 
 #[test]
 fn announcement_conflict_is_shown_before_overwriting() {
-    let (mut program, mut fake) = start_and_press("enter 5 enter e");
+    let (mut program, _) = start_and_press("enter 5 enter e");
     program.type_text(" B");
     let save_announcement = |program: &mut Harness<Instructor>| {
         program.keys("ctrl-s");
@@ -400,12 +394,14 @@ fn announcement_conflict_is_shown_before_overwriting() {
     };
     let (sent, first) = save_announcement(&mut program);
     program.finish(&sent, stale_refusal("tom changed this in between"));
-    settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Shared(shared::Message::Discussion(discussion::Message::Announcement(Ok(it)))) = message {
-            (it.revision, it.body) = (4, "It stays in room 7.".into());
-            it.edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
-        }
-    });
+    let edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
+    let theirs = v1::Announcement {
+        revision: 4,
+        body: "It stays in room 7.".into(),
+        edited_by,
+        ..crate::tests::fake::data::announcement()
+    };
+    program.answer_query::<discussion::AnnouncementDetails>(Ok(theirs));
     program.assert_shows("Tom Kilburn also changed it");
     program.assert_shows("It stays in room 7.");
     program.keys("esc");
@@ -453,12 +449,7 @@ fn unanswered_question_opens_at_its_beginning() {
         let conversation = Conversation { messages: vec![message; count], ..Conversation::default() };
         let mut program: Harness<Instructor> =
             Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
-        program.settle(|effect| {
-            let is_asked =
-                matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Thread { .. })));
-            let thread = || discussion::Message::Thread(Ok(conversation.clone()));
-            is_asked.then(|| vec![Message::Shared(shared::Message::Discussion(thread()))])
-        });
+        program.answer_query::<ThreadMessages>(Ok(conversation));
         assert_eq!(program.screen().contains("This thread is"), is_at_beginning);
     }
 }

@@ -5,6 +5,7 @@ pub mod dates;
 pub mod detail;
 pub mod editor;
 pub mod fields;
+pub mod filtered;
 pub mod form;
 pub mod grid;
 pub mod import;

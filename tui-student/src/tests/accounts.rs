@@ -3,17 +3,18 @@
 use lectern_client::Secret;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::remote::{Failure, RequestId};
-use lectern_tui_kit::shared::{self, account};
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::account;
 use lectern_tui_kit::testkit::Harness;
 
 use super::flows::settle;
 use super::server::{ServerMode, browser_sign_in_response, respond};
 use super::{NOW_MS, open, sample_assignment};
-use crate::effects::{Effect, Message};
-use crate::model::Model;
-use crate::program::Student;
-use crate::screens::draft::Draft;
-use crate::screens::home::Home;
+use crate::app::effects::{Effect, Message};
+use crate::app::model::Model;
+use crate::app::program::Student;
+use crate::drafts::screen::Draft;
+use crate::home::screen::Home;
 
 #[test]
 fn sign_in_opens_home_screen() {
@@ -133,9 +134,9 @@ fn queued_work_is_sent_after_sign_in() {
 #[test]
 fn typed_draft_is_kept_when_session_expires() {
     let mut harness = open(Draft::new(sample_assignment()));
-    harness.settle(|effect| respond(ServerMode::Empty, effect));
+    harness.serve(&mut ServerMode::Empty);
     harness.type_text("half a sentence");
-    harness.settle(|effect| respond(ServerMode::Empty, effect));
+    harness.serve(&mut ServerMode::Empty);
     expire_session(&mut harness);
     expire_session(&mut harness);
     harness.assert_shows("Sign in again");

@@ -4,13 +4,13 @@ use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::{assignments, late_policy};
-use super::server::{ServerMode, respond};
+use super::server::ServerMode;
 use super::{HOUR_MS, NOW_MS, open, sample_assignment};
-use crate::effects::{Effect, Message, Read};
-use crate::program::Student;
-use crate::screens::assignment::AssignmentScreen;
-use crate::screens::course::Course;
-use crate::screens::submit::SubmitScreen;
+use crate::app::course_screen::Course;
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::courses::AssignmentDetails;
+use crate::submit::screen::SubmitScreen;
 
 /// Opens the assignment screen for a student whose submission state is `mine`.
 fn open_assignment(mine: v1::MySubmissionState) -> Harness<Student> {
@@ -20,16 +20,15 @@ fn open_assignment(mine: v1::MySubmissionState) -> Harness<Student> {
 }
 
 fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
-    harness.settle(|effect| match effect {
-        Effect::Read(Read::Assignment(place)) => {
+    harness.serve_with(&mut ServerMode::Ready, |call| {
+        call.query(|AssignmentDetails(place): &AssignmentDetails| {
             let found = assignments()
                 .into_iter()
                 .find(|it| it.slug == place.assignment)
                 .expect("the assignment is in the fixture");
             let found = v1::Assignment { mine: Some(mine), ..found };
-            Some(vec![Message::Assignment(Ok((found, NOW_MS)))])
-        }
-        other => respond(ServerMode::Ready, other),
+            (found, NOW_MS)
+        })
     });
 }
 
@@ -90,9 +89,9 @@ fn late_penalty_is_shown_before_submitting() {
 #[test]
 fn grades_tab_shows_remaining_late_days() {
     let mut harness = open(Course::new("cs101"));
-    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.serve(&mut ServerMode::Ready);
     harness.keys("5");
-    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.serve(&mut ServerMode::Ready);
     harness.assert_shows("Late: 2 late days left, then 10 % off");
 }
 

@@ -1,22 +1,33 @@
 //! Tests which reads the server's events cause, and when.
 
+use std::fmt::Debug;
+
+use lectern_cli::courses::search::Search;
+use lectern_cli::messages::notification::mark_read;
 use lectern_client::WatchItem;
-use lectern_proto::v1::{self, EventKind};
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
-use lectern_tui_kit::shared::{self, notifications};
+use lectern_tui_kit::shared::BestEffort;
 use lectern_tui_kit::testkit::Harness;
 
 use super::flows::settle;
 use super::server::{ServerMode, respond, unreachable};
-use super::{DAY_MS, NOW_MS, open, quizzes, sample_assignment};
-use crate::effects::{Effect, Message, Read};
-use crate::program::Student;
-use crate::screens::assignment::AssignmentScreen;
-use crate::screens::course::Course;
-use crate::screens::draft::Draft;
-use crate::screens::home::Home;
-use crate::screens::quiz::take::QuizAttemptScreen;
+use super::{DAY_MS, NOW_MS, open, sample_assignment};
+use crate::app::course_screen::Course;
+use crate::app::effects::{Effect, Message};
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::courses::{AssignmentDetails, AssignmentList};
+use crate::drafts::screen::Draft;
+use crate::home::HomeData;
+use crate::home::screen::Home;
+use crate::quizzes;
+use crate::quizzes::screen::take::QuizAttemptScreen;
+use crate::quizzes::{LatestAnnouncements, QuizAttempt};
+use crate::tests::pending;
+use crate::tests::server::WithEffects;
 
 /// Sends an event as the server does. Unlike `Harness::change`, this skips no delay.
 fn send(harness: &mut Harness<Student>, kind: EventKind, at_ms: i64) {
@@ -25,13 +36,20 @@ fn send(harness: &mut Harness<Student>, kind: EventKind, at_ms: i64) {
 }
 
 /// Answers all requests, and returns the reads among them.
-fn reads(harness: &mut Harness<Student>) -> Vec<Effect> {
-    let mut seen = Vec::new();
-    harness.settle(|effect| {
-        seen.extend(matches!(effect, Effect::Home | Effect::Read(_)).then(|| effect.clone()));
+fn reads(harness: &mut Harness<Student>) -> Vec<String> {
+    let (mut queries, mut drafts) = (Vec::new(), Vec::new());
+    let mut server = WithEffects(ServerMode::Ready, |effect: &Effect| {
+        drafts.extend(matches!(effect, Effect::ReloadDraft(_)).then(|| name(effect)));
         respond(ServerMode::Ready, effect)
     });
-    seen
+    harness.serve_with(&mut server, |call| queries.extend((!call.operation.is_change()).then(|| name(call.operation))));
+    [queries, drafts].concat()
+}
+
+const NONE: [&str; 0] = [];
+
+fn name(read: &impl Debug) -> String {
+    format!("{read:?}")
 }
 
 fn reply(harness: &mut Harness<Student>, wanted: impl Fn(&Effect) -> bool, message: Message) {
@@ -48,9 +66,9 @@ fn hidden_home_reloads_once_when_shown() {
         send(&mut harness, kind, 0);
     }
     harness.advance_time(4_000);
-    assert_eq!(reads(&mut harness), []);
+    assert_eq!(reads(&mut harness), NONE);
     harness.keys("esc");
-    assert_eq!(reads(&mut harness), [Effect::Home]);
+    assert_eq!(reads(&mut harness), [name(&HomeData)]);
 }
 
 #[test]
@@ -58,9 +76,9 @@ fn many_replies_cause_one_delayed_read() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     (0..10).for_each(|at_ms| send(&mut harness, EventKind::Thread, at_ms));
-    assert_eq!(reads(&mut harness), []);
+    assert_eq!(reads(&mut harness), NONE);
     harness.advance_time(4_000);
-    assert_eq!(reads(&mut harness), [Effect::Home]);
+    assert_eq!(reads(&mut harness), [name(&HomeData)]);
 }
 
 #[test]
@@ -72,7 +90,7 @@ fn extension_reaches_open_editor() {
     harness.assert_shows("saved on the server");
     send(&mut harness, EventKind::Assignment, 0);
     harness.advance_time(4_000);
-    assert!(reads(&mut harness).contains(&Effect::Read(Read::Assignment(sample_assignment()))));
+    assert!(reads(&mut harness).contains(&name(&AssignmentDetails(sample_assignment()))));
 }
 
 #[test]
@@ -89,10 +107,8 @@ fn grade_posted_behind_hidden_home_is_marked_read() {
         ..Default::default()
     };
     let home = v1::GetHomeResponse { unread: vec![item], ..Default::default() };
-    reply(&mut harness, |effect| *effect == Effect::Home, Message::Home(Ok(home)));
-    let read = notifications::Effect::Read { course: "cs101".into(), id: "new".into() };
-    let read = Effect::Shared(shared::Effect::Notifications(read));
-    assert!(harness.effects().any(|effect| *effect == read));
+    harness.answer_query::<HomeData>(Ok(home));
+    assert_eq!(harness.last::<BestEffort<_>>(), BestEffort(mark_read("cs101", vec!["new".into()])));
 }
 
 /// An echo can arrive before or after the save's response. A second event with its time is a teammate's save.
@@ -113,7 +129,7 @@ fn draft_ignores_only_its_own_echo() {
 }
 
 fn open_exam() -> Harness<Student> {
-    let mut harness = open(QuizAttemptScreen::new(quizzes::place(), 2));
+    let mut harness = open(QuizAttemptScreen::new(quizzes::tests::place(), 2));
     settle(&mut harness);
     harness
 }
@@ -124,13 +140,9 @@ fn quiz_ignores_only_its_own_echo() {
     harness.keys("1");
     settle(&mut harness);
     send(&mut harness, EventKind::Quiz, NOW_MS);
-    assert_eq!(reads(&mut harness), []);
+    assert_eq!(reads(&mut harness), NONE);
     send(&mut harness, EventKind::Quiz, NOW_MS + 1);
     assert_eq!(reads(&mut harness).len(), 1);
-}
-
-fn is_announcements(effect: &Effect) -> bool {
-    matches!(effect, Effect::Read(Read::LatestAnnouncements(_)))
 }
 
 fn announce(harness: &mut Harness<Student>, body: &str) {
@@ -139,7 +151,7 @@ fn announce(harness: &mut Harness<Student>, body: &str) {
     let new =
         v1::Announcement { title: "Correction".into(), body: body.into(), created_at_ms: NOW_MS, ..Default::default() };
     let old = v1::Announcement { title: "Welcome".into(), created_at_ms: NOW_MS - DAY_MS, ..Default::default() };
-    reply(harness, is_announcements, Message::LatestAnnouncements(Ok(vec![new, old])));
+    harness.answer_query::<LatestAnnouncements>(Ok(vec![new, old]));
 }
 
 #[test]
@@ -169,13 +181,36 @@ fn long_announcement_leaves_room_for_question() {
     send(&mut harness, EventKind::Quiz, 0);
     settle(&mut harness);
     harness.keys("esc");
-    assert_eq!(reads(&mut harness), [Effect::Read(Read::QuizAttempt(quizzes::place(), 2))]);
+    assert_eq!(reads(&mut harness), [name(&QuizAttempt(quizzes::tests::place(), 2))]);
 }
 
 #[test]
 fn exam_repeats_failed_read_of_announcements() {
-    let mut harness = open(QuizAttemptScreen::new(quizzes::place(), 2));
-    reply(&mut harness, is_announcements, Message::LatestAnnouncements(Err(unreachable())));
+    let mut harness = open(QuizAttemptScreen::new(quizzes::tests::place(), 2));
+    harness.answer_query::<LatestAnnouncements>(Err(unreachable()));
     reply(&mut harness, |effect| matches!(effect, Effect::Pause { .. }), Message::Paused);
-    assert!(harness.effects().any(is_announcements));
+    assert_eq!(pending::<LatestAnnouncements>(&harness).len(), 1);
+}
+
+#[test]
+fn events_of_another_course_cause_no_read() {
+    let mut harness = open(Course::new("cs101"));
+    let listed = vec![v1::Assignment { course_slug: "cs101".into(), course_id: "c1".into(), ..Default::default() }];
+    harness.answer_query::<AssignmentList>(Ok(listed));
+    for (course_id, expected) in [("c2", 0), ("c1", 1)] {
+        let event =
+            v1::WatchEvent { kind: EventKind::Assignment.into(), course_id: course_id.into(), ..Default::default() };
+        harness.change(WatchItem::Event(event));
+        assert_eq!(pending::<AssignmentList>(&harness).len(), expected);
+    }
+}
+
+#[test]
+fn typing_keeps_one_search_in_flight() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+    harness.keys("F");
+    harness.type_text("sort");
+    settle(&mut harness);
+    assert_eq!(harness.sent().into_iter().map(|Search(request)| request.query).collect::<Vec<_>>(), ["s", "sort"]);
 }

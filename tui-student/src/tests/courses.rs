@@ -1,18 +1,20 @@
 //! Tests for invitations, joining courses and teams, past courses, tokens and the syllabus.
 
 use lectern_proto::v1;
-use lectern_tui_kit::listing::ListingScreen;
-use lectern_tui_kit::shared::{self, account};
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::account;
 use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::home;
-use super::server::{ServerMode, respond, unreachable};
+use super::server::{ServerMode, unreachable};
 use super::{DAY_MS, NOW_MS, open};
-use crate::effects::{Effect, Message};
-use crate::program::Student;
-use crate::screens::course::Course;
-use crate::screens::home::Home;
-use crate::screens::team::TeamSignUp;
+use crate::app::course_screen::Course;
+use crate::app::effects::Effect;
+use crate::app::program::Student;
+use crate::home::HomeData;
+use crate::home::screen::Home;
+use crate::teams::screen::TeamSignUp;
 
 /// Returns home screen data with an invitation, a current course and a past course.
 pub fn home_with_invitation() -> v1::GetHomeResponse {
@@ -35,10 +37,7 @@ pub fn home_with_invitation() -> v1::GetHomeResponse {
 }
 
 pub fn settle(harness: &mut Harness<Student>) {
-    harness.settle(|effect| match effect {
-        Effect::Home => Some(vec![Message::Home(Ok(home_with_invitation()))]),
-        other => respond(ServerMode::Ready, other),
-    });
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &HomeData| home_with_invitation()));
 }
 
 fn invitation_replies(harness: &Harness<Student>) -> Vec<(String, bool)> {
@@ -114,25 +113,21 @@ fn failed_revocation_is_reported_after_leaving_list() {
     harness.keys("T");
     settle(&mut harness);
     harness.keys("j x y");
-    let is_revocation =
-        |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Account(account::Effect::RevokeToken { .. })));
-    let revoking = harness.take(is_revocation).expect("the revocation is requested");
+
     harness.keys("esc");
-    let refused = account::Message::Revoked(Err(unreachable()));
-    harness.finish(&revoking, vec![Message::Shared(shared::Message::Account(refused))]);
+    harness.answer_change::<v1::RevokeTokenRequest>(Err(unreachable()));
     harness.assert_shows("The token was not revoked: the cluster cannot be reached");
 }
 
 #[test]
 fn joining_or_leaving_team_needs_confirmation() {
-    let mut harness = open(ListingScreen::new(TeamSignUp::new("cs101", "labs")));
+    let mut harness = open(ListScreen::new(TeamSignUp::new("cs101", "labs")));
     settle(&mut harness);
     harness.assert_shows("You are in Alpha: Zoe, Bruno.");
     harness.keys("j enter");
     harness.assert_shows("Join Beta?");
     harness.keys("y");
-    let is_join = |effect: &Effect| matches!(effect, Effect::SignUp { team: Some(team), .. } if team == "Beta");
-    assert!(harness.effects().any(is_join));
+    assert_eq!(harness.last::<v1::JoinTeamRequest>().team, "Beta");
     settle(&mut harness);
     harness.keys("x");
     harness.assert_shows("Leave Alpha?");

@@ -4,8 +4,10 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::shared::{discussion, material};
 
 use super::{DAY_MS, HOUR_MS, NOW_MS};
-use crate::effects::{PickedFile, PickedFiles, Teams};
-use crate::model::{Attempts, Grades};
+use crate::grades::Grades;
+use crate::submissions::Attempts;
+use crate::submit::sending::{PickedFile, PickedFiles};
+use crate::teams::Teams;
 
 /// Returns two teams. Zoe is in the first.
 pub fn teams() -> Teams {
@@ -448,7 +450,7 @@ pub fn library() -> material::Library {
     }
 }
 
-pub fn pages(first: u32, count: u32) -> material::Pages {
+pub fn pages(first: u32, count: u32) -> v1::ReadPagesResponse {
     let text = |number: u32| match number {
         1 => {
             "# Sorting\n\nA sort is *stable* when equal elements keep their order.\n\n1. insertion sort\n2. merge sort\n"
@@ -458,7 +460,7 @@ pub fn pages(first: u32, count: u32) -> material::Pages {
     };
     let numbers = first..(first + count).min(4);
     let page = |number| v1::Page { number, text: text(number).into(), scanned: number == 3 };
-    material::Pages { pages: numbers.map(page).collect(), total: 3 }
+    v1::ReadPagesResponse { pages: numbers.map(page).collect(), total_pages: 3, ..Default::default() }
 }
 
 pub fn threads() -> Vec<v1::Thread> {
@@ -578,7 +580,7 @@ pub fn rubric_scores() -> Vec<v1::CriterionMark> {
 }
 
 /// Returns the explanation of a course grade that requires at least 40% in an exam. The exam has no score yet.
-pub fn course_grade() -> Box<v1::ExplainCourseGradeResponse> {
+pub fn course_grade() -> v1::ExplainCourseGradeResponse {
     let value = |points: i64| v1::CalculatedValue { value: Some(points * POINT), ..Default::default() };
     let hurdle = v1::ExplainedCondition {
         formula: "percent(exam) >= 40".into(),
@@ -589,7 +591,7 @@ pub fn course_grade() -> Box<v1::ExplainCourseGradeResponse> {
         needed: Some(value(40)),
     };
     let range = |from, to, label: &str| v1::GradeRange { from, to, label: label.into() };
-    Box::new(v1::ExplainCourseGradeResponse {
+    v1::ExplainCourseGradeResponse {
         total: Some(grades().total),
         next: Some(v1::ExplainedRow { label: "B".into(), conditions: vec![hurdle] }),
         open: vec!["exam".into()],
@@ -602,5 +604,5 @@ pub fn course_grade() -> Box<v1::ExplainCourseGradeResponse> {
             notes: vec!["sum(bonus) (7) is capped at 5.".into()],
         }],
         ..Default::default()
-    })
+    }
 }

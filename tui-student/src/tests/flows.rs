@@ -3,28 +3,34 @@
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::app::Input;
-use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::{Incoming, KitAnswer};
 use lectern_tui_kit::screen::{KitWork, Work};
+use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::notifications::NotificationList;
-use lectern_tui_kit::shared::{self, discussion, material};
+use lectern_tui_kit::shared::{discussion, material};
 use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::check;
-use super::server::{ServerMode, respond, unreachable};
+use super::server::{ServerMode, unreachable};
 use super::{open, sample_assignment};
-use crate::effects::{Effect, Message, Read, is_change};
-use crate::model::{AssignmentRef, Attempts};
-use crate::program::Student;
-use crate::screens::assignment::AssignmentScreen;
-use crate::screens::course::Course;
-use crate::screens::grade::GradeScreen;
-use crate::screens::home::Home;
+use crate::app::course_screen::Course;
+use crate::app::effects::{Effect, Message, is_change};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::checks::TestResults;
+use crate::courses::AssignmentDetails;
+use crate::grades::Regrades;
+use crate::grades::screen::GradeScreen;
+use crate::home::HomeData;
+use crate::home::screen::Home;
+use crate::submissions::{Attempts, MyAttempts};
 
 /// Answers all pending effects with the sample course's data.
 pub fn settle(harness: &mut Harness<Student>) {
-    harness.settle(|effect| respond(ServerMode::Ready, effect));
+    harness.serve(&mut ServerMode::Ready);
 }
 
 pub fn change_event(kind: v1::EventKind) -> WatchItem {
@@ -36,14 +42,10 @@ fn home_screen_starts_with_one_request_and_a_subscription() {
     let harness = open(Home::default());
     assert_eq!(
         harness.effects().cloned().collect::<Vec<_>>(),
-        [
-            Effect::LastHome { username: "zoe".into() },
-            Effect::Home,
-            Effect::Follow,
-            Effect::SendQueued { username: "zoe".into() }
-        ],
+        [Effect::LastHome { username: "zoe".into() }, Effect::Follow, Effect::SendQueued { username: "zoe".into() }],
         "startup loads the cached home and queued submissions"
     );
+    assert_eq!((harness.operations().len(), harness.sent()), (1, vec![HomeData]));
 }
 
 #[test]
@@ -60,7 +62,7 @@ fn cached_assignment_is_shown_before_server_responds() {
 
 #[test]
 fn notification_opens_new_material() {
-    let mut harness = open(ListingScreen::new(NotificationList::default()));
+    let mut harness = open(ListScreen::new(NotificationList::default()));
     settle(&mut harness);
     harness.keys("j j j j enter");
     settle(&mut harness);
@@ -69,8 +71,8 @@ fn notification_opens_new_material() {
 
 #[test]
 fn empty_list_has_different_message_when_filtered_to_unread() {
-    let mut harness = open(ListingScreen::new(NotificationList::default()));
-    harness.settle(|effect| respond(ServerMode::Empty, effect));
+    let mut harness = open(ListScreen::new(NotificationList::default()));
+    harness.serve(&mut ServerMode::Empty);
     harness.assert_shows("No notifications yet.");
     harness.keys(".");
     harness.assert_shows("No unread notifications.");
@@ -81,11 +83,8 @@ fn empty_list_has_different_message_when_filtered_to_unread() {
 #[test]
 fn regrade_request_is_reloaded_if_it_changes_while_loading() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
-    let asked =
-        harness.take(|effect| matches!(effect, Effect::Read(Read::Regrades(_)))).expect("regrade requests are loaded");
     harness.change(change_event(v1::EventKind::Thread));
-    settle(&mut harness);
-    harness.finish(&asked, vec![Message::Regrades(Ok(Vec::new()))]);
+    harness.answer_query::<Regrades>(Ok(Vec::new()));
     settle(&mut harness);
     harness.assert_shows("Regrade request: open");
 }
@@ -93,13 +92,12 @@ fn regrade_request_is_reloaded_if_it_changes_while_loading() {
 #[test]
 fn grade_screen_shows_line_comments() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
-    harness.settle(|effect| match effect {
-        Effect::Read(Read::Attempts(_)) => {
+    harness.serve_with(&mut ServerMode::Ready, |call| {
+        call.query(|_: &MyAttempts| {
             let comment = v1::LineComment { line: 3, text: "Why *60*?".into(), ..Default::default() };
             let graded = v1::Submission { attempt: 1, line_comments: vec![comment], ..Default::default() };
-            Some(vec![Message::Attempts(Ok(Attempts { attempts: vec![graded], ..Default::default() }))])
-        }
-        other => respond(ServerMode::Ready, other),
+            Attempts { attempts: vec![graded], ..Default::default() }
+        })
     });
     harness.assert_shows("Test the empty list, too.");
     harness.assert_shows("line 3: Why *60*?");
@@ -162,7 +160,7 @@ fn confirming_stale_prompt_does_not_close_parent_screen() {
     let asking = harness.take(is_question).expect("the question is sent");
     harness.keys("esc");
     harness.assert_shows("Leave this question while it is being sent?");
-    let asked = discussion::Message::Changed(Ok(discussion::ChangeResult::Deleted));
+    let asked = discussion::Message::Changed(Ok(discussion::ChangeResult::Thread(v1::Thread::default())));
     harness.finish(&asking, vec![Message::Shared(shared::Message::Discussion(asked))]);
     harness.keys("y");
     harness.assert_shows("What to do");
@@ -231,13 +229,9 @@ fn burst_of_changes_causes_only_one_extra_reload() {
     for _ in 0..20 {
         harness.change(change_event(v1::EventKind::Grade));
     }
-    assert_eq!(harness.effects().cloned().collect::<Vec<_>>(), [Effect::Home]);
-    let mut requests = 0;
-    harness.settle(|effect| {
-        requests += 1;
-        respond(ServerMode::Ready, effect)
-    });
-    assert_eq!(requests, 2, "changes during a request cause one reload");
+    assert_eq!(harness.pending().count(), 1);
+    settle(&mut harness);
+    assert_eq!(harness.sent::<HomeData>().len(), 3, "changes during a request cause one reload");
 }
 
 #[test]
@@ -246,12 +240,13 @@ fn each_pending_request_is_repeated_once_after_changes() {
     for _ in 0..3 {
         harness.change(change_event(v1::EventKind::Submission));
     }
-    let mut requests = 0;
-    harness.settle(|effect| {
-        requests += 1;
-        respond(ServerMode::Ready, effect)
-    });
-    assert_eq!(requests, 6, "each request is repeated once");
+    settle(&mut harness);
+    let requests = [
+        harness.sent::<AssignmentDetails>().len(),
+        harness.sent::<MyAttempts>().len(),
+        harness.sent::<TestResults>().len(),
+    ];
+    assert_eq!(requests, [2, 2, 2], "each request is repeated once");
 }
 
 #[test]
@@ -346,7 +341,7 @@ fn grade_reflects_what_if_score_until_it_is_reset() {
     harness.keys("backspace enter");
     settle(&mut harness);
     assert!(harness.screen().contains("Current grade would be 97.5 % (A)"), "{}", harness.screen());
-    assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 0, "nothing is changed");
+    assert_eq!(harness.operations().iter().filter(|it| it.is_change()).count(), 0, "nothing is changed");
     harness.keys("x");
     assert!(harness.screen().contains("Current grade 95 % (A)"), "{}", harness.screen());
 }
@@ -373,18 +368,12 @@ fn search_results_can_be_opened_and_remain_after_going_back() {
 fn pending_check_is_polled_until_done() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 3, ..Default::default() };
-    let told = |check: v1::Check| vec![Message::Check(Ok(Some(check)))];
-    harness.settle(|effect| match effect {
-        Effect::Read(Read::Check(..)) => Some(told(waiting.clone())),
-        other => respond(ServerMode::Ready, other),
-    });
+
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(waiting.clone())));
     harness.assert_shows("queued, 3 before it");
     let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("another poll is scheduled");
     harness.finish(&pause, vec![Message::Paused]);
-    harness.settle(|effect| match effect {
-        Effect::Read(Read::Check(..)) => Some(told(check())),
-        other => respond(ServerMode::Ready, other),
-    });
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(check())));
     harness.assert_shows("2 of 3 points");
     assert!(harness.take(|effect| matches!(effect, Effect::Pause { .. })).is_none(), "polling has stopped");
 }

@@ -1,56 +1,53 @@
 //! Tests of the student program against a fake server: user flows, screen snapshots and random key presses.
 
-mod accounts;
+pub mod accounts;
 mod allowances;
 mod changes;
-mod chat;
 mod courses;
-mod drafts;
-mod feedback;
-mod fixtures;
-mod flows;
-mod home;
-mod late;
+pub mod fixtures;
+pub mod flows;
 mod more_pictures;
 mod numbers;
-mod pictures;
-mod practice;
-mod quizzes;
+pub mod pictures;
 mod random;
 mod reading;
-mod server;
-mod submissions;
-mod tutor;
-mod workbench;
+pub mod server;
+pub mod tutor;
 
 use std::path::Path;
 
+use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::testkit::{Harness, check_guides, check_released_keys, check_scopes};
 
-use crate::actions::SCOPES;
-use crate::cli::Cli;
-use crate::model::{AssignmentRef, Model};
-use crate::program::Student;
+use crate::app::cli::Cli;
+use crate::app::keys::SCOPES;
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Student;
 
 /// Tuesday 24 November 2026, 12:00 UTC.
-const NOW_MS: i64 = 1_795_521_600_000;
-const HOUR_MS: i64 = 3_600_000;
-const DAY_MS: i64 = 24 * HOUR_MS;
+pub const NOW_MS: i64 = 1_795_521_600_000;
+pub const HOUR_MS: i64 = 3_600_000;
+pub const DAY_MS: i64 = 24 * HOUR_MS;
 
 /// Returns the directory that contains the user guides.
-fn docs() -> &'static Path {
+pub fn docs() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs"))
 }
 
-fn sample_assignment() -> AssignmentRef {
+pub fn sample_assignment() -> AssignmentRef {
     AssignmentRef::new("cs101", "hw2")
 }
 
 /// Starts the program on the screen `first`, with a signed-in user.
-fn open(first: impl Screen<Student> + 'static) -> Harness<Student> {
+pub fn open(first: impl Screen<Student> + 'static) -> Harness<Student> {
     Harness::new(Model::new(account::State::signed_in("zoe")), first, NOW_MS)
+}
+
+/// Returns the operations of type `T` that wait for an answer.
+pub fn pending<T: Clone + 'static>(harness: &Harness<Student>) -> Vec<T> {
+    harness.pending().filter_map(Operation::get).cloned().collect()
 }
 
 #[test]

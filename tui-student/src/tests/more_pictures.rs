@@ -1,23 +1,26 @@
 //! Snapshot tests for threads, the tutor, teams, joining courses, the account and some submission screens.
 
 use lectern_proto::v1;
-use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::account::{Join, NewPassword, Tokens};
-use lectern_tui_kit::shared::discussion::{self, AnnouncementScreen, Role, ThreadScreen, WriteScreen};
+use lectern_tui_kit::shared::discussion;
+use lectern_tui_kit::shared::discussion::{AnnouncementScreen, Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::testkit::Harness;
 
 use super::fixtures::{announcements, threads};
 use super::pictures::{model, snapshot, snapshot_states};
-use super::server::{ServerMode, respond, unreachable};
-use super::submissions::on_time_and_late_attempts;
+use super::server::{ServerMode, unreachable};
 use super::{NOW_MS, courses, sample_assignment, tutor};
-use crate::effects::{Effect, Message, Progress, Read};
-use crate::program::Student;
-use crate::screens::assignment::AssignmentScreen;
-use crate::screens::home::Home;
-use crate::screens::submit::SubmitScreen;
-use crate::screens::team::TeamSignUp;
+use crate::app::effects::{Effect, Message};
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::home::screen::Home;
+use crate::submissions::MyAttempts;
+use crate::submit::screen::SubmitScreen;
+use crate::submit::sending::Progress;
+use crate::submit::tests::on_time_and_late_attempts;
+use crate::teams::screen::TeamSignUp;
 
 #[test]
 fn thread_renders_in_each_state() {
@@ -75,11 +78,11 @@ fn tutor_renders_in_waiting_answering_and_failed_states() {
 
 #[test]
 fn team_list_and_join_prompt_render() {
-    snapshot_states("team", || ListingScreen::new(TeamSignUp::new("cs101", "labs")), |_| {});
+    snapshot_states("team", || ListScreen::new(TeamSignUp::new("cs101", "labs")), |_| {});
     snapshot("team_question", |ctx| {
         let mut harness =
-            Harness::with_render_context(model(), ListingScreen::new(TeamSignUp::new("cs101", "labs")), NOW_MS, ctx);
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+            Harness::with_render_context(model(), ListScreen::new(TeamSignUp::new("cs101", "labs")), NOW_MS, ctx);
+        harness.serve(&mut ServerMode::Ready);
         harness.keys("j enter");
         harness
     });
@@ -100,7 +103,7 @@ fn invitations_and_past_courses_render() {
 
 #[test]
 fn token_and_password_screens_render() {
-    snapshot_states("tokens", || ListingScreen::new(Tokens::default()), |_| {});
+    snapshot_states("tokens", || ListScreen::new(Tokens::default()), |_| {});
     snapshot("password", |ctx| Harness::with_render_context(model(), NewPassword::default(), NOW_MS, ctx));
 }
 
@@ -109,10 +112,7 @@ fn prompt_for_choosing_an_attempt_is_rendered() {
     snapshot("assignment_choice", |ctx| {
         let mut harness =
             Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
-        harness.settle(|effect| match effect {
-            Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(on_time_and_late_attempts()))]),
-            other => respond(ServerMode::Ready, other),
-        });
+        harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &MyAttempts| on_time_and_late_attempts()));
         harness.keys("tab *");
         harness
     });
@@ -123,7 +123,7 @@ fn queued_work_renders_as_not_submitted() {
     snapshot("hand_in_queued", |ctx| {
         let screen = SubmitScreen::new(sample_assignment(), "Merge sort is stable.".into(), Vec::new());
         let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
-        harness.settle(|effect| respond(ServerMode::Silent, effect));
+        harness.serve(&mut ServerMode::Silent);
         harness.keys("ctrl-s y");
         let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("the submission is sent");
         let waiting = Progress::Waiting { failure: unreachable(), queued: true };

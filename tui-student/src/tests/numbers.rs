@@ -6,11 +6,11 @@ use lectern_tui_kit::testkit::Harness;
 
 use super::NOW_MS;
 use super::flows::settle;
-use crate::effects::{Effect, Message, Read};
-use crate::model::Model;
-use crate::screens::course::Course;
-use crate::screens::course_grade::CourseGradeScreen;
-use crate::screens::home::Home;
+use crate::app::course_screen::Course;
+use crate::app::model::Model;
+use crate::grades::CourseGrade;
+use crate::grades::course_grade::CourseGradeScreen;
+use crate::home::screen::Home;
 
 fn model(course: v1::HomeCourse, unread: Vec<v1::UnreadItem>) -> Model {
     let courses = vec![v1::HomeCourse { slug: "cs101".into(), state: v1::CourseState::Available.into(), ..course }];
@@ -77,8 +77,7 @@ fn explanation_leads_with_current_grade_until_term_ends() {
         groups: vec![v1::ExplainedGroup { score: 215_000, possible: 1_250_000, ..Default::default() }],
         ..Default::default()
     };
-    let issued = harness.take(|effect| matches!(effect, Effect::Read(Read::CourseGrade(_)))).unwrap();
-    harness.finish(&issued, vec![Message::CourseGrade(Ok(Box::new(explanation)))]);
+    harness.answer_query::<CourseGrade>(Ok(explanation));
     harness.assert_shows("Current grade: 86 % (B)");
     for misleading in ["(F)", "17.2", "Needed for D"] {
         harness.assert_hides(misleading);

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use lectern_proto::v1;
 use lectern_tui_kit::files::{Entry, Listing};
-use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Screen;
@@ -19,25 +19,33 @@ use lectern_tui_kit::theme::ThemeName;
 
 use super::fixtures::{assignments, check, grades, library, rubric, rubric_scores, submission};
 use super::server::{SERVER_MODES, ServerMode, respond};
-use super::{DAY_MS, NOW_MS, docs, quizzes, sample_assignment};
-use crate::effects::{Effect, Message, OtherVersion, Progress, Read};
-use crate::model::{AssignmentRef, Model};
-use crate::program::Student;
-use crate::screens::assignment::AssignmentScreen;
-use crate::screens::attempt::Attempt;
-use crate::screens::course::Course;
-use crate::screens::draft::Draft;
-use crate::screens::files::{AfterPick, FilesScreen};
-use crate::screens::grade::GradeScreen;
-use crate::screens::history::History;
-use crate::screens::home::Home;
-use crate::screens::practice::{Mastery, PracticeScreen};
-use crate::screens::quiz::QuizScreen;
-use crate::screens::quiz::take::QuizAttemptScreen;
-use crate::screens::source::{Document, SourceScreen};
-use crate::screens::submit::SubmitScreen;
-use crate::screens::syllabus::SyllabusScreen;
-use crate::screens::version::Version;
+use super::{DAY_MS, NOW_MS, docs, sample_assignment};
+use crate::app::course_screen::Course;
+use crate::app::effects::{Effect, Message};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::checks::TestResults;
+use crate::courses::AssignmentDetails;
+use crate::courses::syllabus::SyllabusScreen;
+use crate::drafts::OtherVersion;
+use crate::drafts::history::History;
+use crate::drafts::screen::Draft;
+use crate::drafts::version::Version;
+use crate::grades::MyGrades;
+use crate::grades::screen::GradeScreen;
+use crate::home::screen::Home;
+use crate::practice::screen::{Mastery, PracticeScreen};
+use crate::quizzes;
+use crate::quizzes::QuizOverview;
+use crate::quizzes::screen::QuizScreen;
+use crate::quizzes::screen::take::QuizAttemptScreen;
+use crate::submissions::screen::Attempt;
+use crate::submit::files::{AfterPick, FilesScreen};
+use crate::submit::screen::SubmitScreen;
+use crate::submit::sending::Progress;
+use crate::tests::server::WithEffects;
+use crate::ui::source::{Document, SourceScreen};
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (40, 12)];
 
@@ -71,9 +79,9 @@ pub fn snapshot_states<S: Screen<Student> + 'static>(
     for mode in SERVER_MODES {
         snapshot(&format!("{name}_{mode:?}").to_lowercase(), |ctx| {
             let mut harness = Harness::with_render_context(model(), make_screen(), NOW_MS, ctx);
-            harness.settle(|effect| respond(mode, effect));
+            harness.serve(&mut { mode });
             interact(&mut harness);
-            harness.settle(|effect| respond(mode, effect));
+            harness.serve(&mut { mode });
             harness
         });
     }
@@ -105,9 +113,9 @@ fn calendar_renders_in_each_state() {
     snapshot_states("calendar", CalendarScreen::default, |_| {});
     snapshot("calendar_all", |ctx| {
         let mut harness = Harness::with_render_context(model(), CalendarScreen::<Student>::default(), NOW_MS, ctx);
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys(".");
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys("w");
         harness
     });
@@ -115,7 +123,7 @@ fn calendar_renders_in_each_state() {
 
 #[test]
 fn notifications_render_in_each_state() {
-    snapshot_states("news", || ListingScreen::new(NotificationList::default()), |_| {});
+    snapshot_states("news", || ListScreen::new(NotificationList::default()), |_| {});
 }
 
 #[test]
@@ -136,10 +144,7 @@ fn results_of_check_are_shown_on_assignment_screen() {
     let checked = |ctx| {
         let mut harness =
             Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
-        harness.settle(|effect| match effect {
-            Effect::Read(Read::Check(..)) => Some(vec![Message::Check(Ok(Some(check())))]),
-            other => respond(ServerMode::Ready, other),
-        });
+        harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(check())));
         harness
     };
     snapshot("assignment_check", checked);
@@ -162,24 +167,23 @@ fn draft_revision_renders_in_each_state() {
 
 #[test]
 fn draft_history_renders_in_each_state() {
-    snapshot_states("history", || ListingScreen::new(History::new(sample_assignment())), |_| {});
+    snapshot_states("history", || ListScreen::new(History::new(sample_assignment())), |_| {});
 }
 
 #[test]
 fn quiz_renders_in_each_state() {
-    snapshot_states("quiz", || QuizScreen::new(quizzes::place()), |_| {});
+    snapshot_states("quiz", || QuizScreen::new(quizzes::tests::place()), |_| {});
 }
 
 /// Opens a quiz that has no time limit. It closes at `lock_at_ms`, if given.
 fn open_untimed_quiz(ctx: RenderContext, lock_at_ms: Option<i64>) -> Harness<Student> {
-    let mut harness = Harness::with_render_context(model(), QuizScreen::new(quizzes::place()), NOW_MS, ctx);
-    harness.settle(|effect| match effect {
-        Effect::Read(Read::Quiz(_)) => {
-            let timed = quizzes::quiz().quiz.unwrap_or_default();
+    let mut harness = Harness::with_render_context(model(), QuizScreen::new(quizzes::tests::place()), NOW_MS, ctx);
+    harness.serve_with(&mut ServerMode::Ready, |call| {
+        call.query(|_: &QuizOverview| {
+            let timed = quizzes::tests::quiz().quiz.unwrap_or_default();
             let quiz = Some(v1::Quiz { time_limit_seconds: 0, lock_at_ms, ..timed });
-            Some(vec![Message::Quiz(Ok(v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() }))])
-        }
-        other => respond(ServerMode::Ready, other),
+            v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() }
+        })
     });
     harness
 }
@@ -194,14 +198,18 @@ fn untimed_quiz_shows_closing_date_if_any() {
 
 #[test]
 fn quiz_attempt_and_result_render() {
-    snapshot_states("quiz_attempt", || QuizAttemptScreen::new(quizzes::place(), 2), |_| {});
-    snapshot_states("quiz_ordering", || QuizAttemptScreen::new(quizzes::place(), 2), |harness| harness.keys("p G 3"));
-    snapshot_states("quiz_result", || QuizAttemptScreen::new(quizzes::place(), 1), |_| {});
+    snapshot_states("quiz_attempt", || QuizAttemptScreen::new(quizzes::tests::place(), 2), |_| {});
+    snapshot_states(
+        "quiz_ordering",
+        || QuizAttemptScreen::new(quizzes::tests::place(), 2),
+        |harness| harness.keys("p G 3"),
+    );
+    snapshot_states("quiz_result", || QuizAttemptScreen::new(quizzes::tests::place(), 1), |_| {});
 }
 
 #[test]
 fn mastery_and_practice_render_in_each_state() {
-    snapshot_states("mastery", || ListingScreen::new(Mastery::new("cs101")), |_| {});
+    snapshot_states("mastery", || ListScreen::new(Mastery::new("cs101")), |_| {});
     snapshot_states("practice", || PracticeScreen::new("cs101", "loops"), |_| {});
     snapshot_states("practice_answered", || PracticeScreen::new("cs101", ""), |harness| harness.keys("2 enter"));
 }
@@ -216,12 +224,11 @@ fn rubric_and_rubric_scores_render() {
     snapshot("assignment_rubric", |ctx| {
         let mut harness =
             Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
-        harness.settle(|effect| match effect {
-            Effect::Read(Read::Assignment(_)) => {
+        harness.serve_with(&mut ServerMode::Ready, |call| {
+            call.query(|_: &AssignmentDetails| {
                 let with_rubric = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
-                Some(vec![Message::Assignment(Ok((with_rubric, NOW_MS)))])
-            }
-            other => respond(ServerMode::Ready, other),
+                (with_rubric, NOW_MS)
+            })
         });
         harness.keys("G");
         harness
@@ -229,13 +236,12 @@ fn rubric_and_rubric_scores_render() {
     snapshot("grade_marks", |ctx| {
         let mut harness =
             Harness::with_render_context(model(), GradeScreen::new(AssignmentRef::new("cs101", "hw0")), NOW_MS, ctx);
-        harness.settle(|effect| match effect {
-            Effect::Read(Read::Grades(..)) => {
+        harness.serve_with(&mut ServerMode::Ready, |call| {
+            call.query(|_: &MyGrades| {
                 let mut grades = grades();
                 grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
-                Some(vec![Message::Grades(Ok(grades))])
-            }
-            other => respond(ServerMode::Ready, other),
+                grades
+            })
         });
         harness
     });
@@ -263,11 +269,11 @@ fn attempt_text_renders() {
 fn what_if_grade_renders() {
     snapshot("grades_what_if", |ctx| {
         let mut harness = Harness::with_render_context(model(), Course::new("cs101"), NOW_MS, ctx);
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys("5");
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys("j = 8 enter");
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness
     });
 }
@@ -289,7 +295,7 @@ fn open_submit_screen(ctx: RenderContext) -> Harness<Student> {
         vec!["sort.py".into(), "notes.txt".into()],
     );
     let mut harness = Harness::with_render_context(model, screen, NOW_MS, ctx);
-    harness.settle(|effect| respond(ServerMode::Silent, effect));
+    harness.serve(&mut ServerMode::Silent);
     harness
 }
 
@@ -323,7 +329,7 @@ fn submit_screen_renders_success_and_failure() {
         snapshot(&format!("hand_in_{mode:?}").to_lowercase(), |ctx| {
             let mut harness = open_submit_screen(ctx);
             harness.keys("ctrl-s y");
-            harness.settle(|effect| respond(mode, effect));
+            harness.serve(&mut { mode });
             harness.advance_time(10_000);
             harness
         });
@@ -348,41 +354,41 @@ fn screenshots_in_the_guide_match_the_program() {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (120, 30);
         harness.screen();
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys("j");
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness
     });
     check_picture(docs(), "palette", |ctx| {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (120, 16);
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys(": s o r t");
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness
     });
     check_picture(docs(), "offline", |ctx| {
         let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (80, 20);
         harness.cluster(None);
-        harness.settle(|effect| match effect {
+        harness.serve(&mut WithEffects(ServerMode::Failing, |effect: &Effect| match effect {
             Effect::LastHome { .. } => Some(vec![Message::LastHome(Some(Box::new(super::fixtures::home())))]),
             _ => respond(ServerMode::Failing, effect),
-        });
+        }));
         harness
     });
     check_picture(docs(), "quiz", |ctx| {
         let mut harness =
-            Harness::with_render_context(model(), QuizAttemptScreen::new(quizzes::place(), 2), NOW_MS, ctx);
+            Harness::with_render_context(model(), QuizAttemptScreen::new(quizzes::tests::place(), 2), NOW_MS, ctx);
         harness.size = (80, 18);
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.keys("g j");
         harness
     });
     check_picture(docs(), "receipt", |ctx| {
         let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s y");
-        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         harness.advance_time(10_000);
         harness.size = (80, 18);
         harness
@@ -413,14 +419,14 @@ fn screens_for_connecting_and_signing_in_are_rendered() {
         let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
         harness.type_text("wrong");
         harness.keys("enter");
-        harness.settle(|effect| respond(ServerMode::Failing, effect));
+        harness.serve(&mut ServerMode::Failing);
         harness
     });
     for (name, mode) in [("browser", ServerMode::Ready), ("browser_failed", ServerMode::Failing)] {
         snapshot(name, |ctx| {
             let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
             harness.keys("ctrl-o");
-            harness.settle(|effect| respond(mode, effect));
+            harness.serve(&mut { mode });
             harness
         });
     }

@@ -10,9 +10,10 @@ use lectern_tui_kit::testkit::Harness;
 use proptest::prelude::*;
 
 use super::open;
-use super::server::{SERVER_MODES, respond};
-use crate::program::Student;
-use crate::screens::home::Home;
+use super::server::SERVER_MODES;
+use crate::app::program::Student;
+use crate::home::screen::Home;
+use crate::tests::server::ServerMode;
 
 const KEYS: [&str; 49] = [
     "b",
@@ -119,7 +120,7 @@ fn apply_step(harness: &mut Harness<Student>, step: &Step) {
         Step::Click(column, row) => harness.click(*column, *row),
         Step::Size(width, height) => harness.size = (*width, *height),
         Step::Answer(mode) => {
-            harness.settle(|effect| respond(SERVER_MODES[*mode], effect));
+            harness.serve(&mut { SERVER_MODES[*mode] });
             do_kit_work(harness);
         }
         Step::Change(kind) => harness.change(WatchItem::Event(v1::WatchEvent { kind: *kind, ..Default::default() })),
@@ -133,7 +134,7 @@ proptest! {
     #[test]
     fn random_input_never_panics(steps in steps()) {
         let mut harness = open(Home::default());
-        harness.settle(|effect| respond(super::server::ServerMode::Ready, effect));
+        harness.serve(&mut ServerMode::Ready);
         for step in &steps {
             apply_step(&mut harness, step);
             harness.picture();

@@ -1,10 +1,11 @@
 //! Tests for pictures and links in the reader, the screen that displays course materials.
 
+use lectern_cli::courses::material::{MaterialPages, Materials};
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::KitWork;
-use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::material::{self, ReaderScreen};
+use lectern_tui_kit::shared::material;
+use lectern_tui_kit::shared::material::ReaderScreen;
 use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
@@ -12,9 +13,11 @@ use super::fixtures::{assignments, library};
 use super::flows::settle;
 use super::pictures::model;
 use super::{NOW_MS, docs, open, sample_assignment};
-use crate::effects::{Effect, Message, Read};
-use crate::program::Student;
-use crate::screens::assignment::AssignmentScreen;
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::courses::AssignmentDetails;
+use crate::courses::keys::MATERIALS_SCOPE;
+use crate::tests::pending;
 
 /// Opens a Markdown material whose pages are `pages`.
 fn read(pages: &[&str]) -> Harness<Student> {
@@ -24,24 +27,21 @@ fn read(pages: &[&str]) -> Harness<Student> {
 fn read_with(pages: &[&str], ctx: RenderContext) -> Harness<Student> {
     let notes = v1::Material { title: "Lecture notes".into(), ..library().materials.remove(1) };
     let mut harness = Harness::with_render_context(model(), ReaderScreen::new("cs101", notes), NOW_MS, ctx);
-    let is_read =
-        |effect: &Effect| matches!(effect, Effect::Shared(shared::Effect::Material(material::Effect::Pages { .. })));
-    let issued = harness.take(is_read).expect("the text is requested");
+
     let pages: Vec<v1::Page> =
         (1..).zip(pages).map(|(number, text)| v1::Page { number, text: (*text).into(), scanned: false }).collect();
     let total = pages.last().map_or(0, |page| page.number);
-    let answer = material::Message::Pages(Ok(material::Pages { pages, total }));
-    harness.finish(&issued, vec![Message::Shared(shared::Message::Material(answer))]);
+    harness.answer_query::<MaterialPages>(Ok(v1::ReadPagesResponse {
+        pages,
+        total_pages: total,
+        ..Default::default()
+    }));
     settle(&mut harness);
     harness
 }
 
 fn requested_pages(harness: &Harness<Student>) -> Vec<u32> {
-    let page = |effect: &Effect| match effect {
-        Effect::Shared(shared::Effect::Material(material::Effect::Picture(request))) => Some(request.page),
-        _ => None,
-    };
-    harness.effects().filter_map(page).collect()
+    pending::<material::PictureRequest>(harness).iter().map(|request| request.page).collect()
 }
 
 #[test]
@@ -92,29 +92,20 @@ fn long_text_shows_scroll_marker() {
 
 #[test]
 fn preview_loads_latest_selection_after_slow_response() {
-    let mut harness = open(material::MaterialsScreen::new("cs101", &crate::actions::MATERIALS_SCOPE));
+    let mut harness = open(material::MaterialsScreen::new("cs101", &MATERIALS_SCOPE));
     harness.size = (120, 30);
-    let mut requested = Vec::new();
-    let mut answer = |effect: &Effect, answers_pages: bool| {
-        let message = match effect {
-            Effect::Shared(shared::Effect::Material(material::Effect::List { .. })) => {
-                material::Message::Listed(Ok(library()))
-            }
-            Effect::Shared(shared::Effect::Material(material::Effect::Pages { material: slug, .. }))
-                if answers_pages =>
-            {
-                requested.push(slug.clone());
-                let page = v1::Page { number: 1, text: format!("Answer {}", requested.len()), scanned: false };
-                material::Message::Pages(Ok(material::Pages { pages: vec![page], total: 1 }))
-            }
-            _ => return None,
-        };
-        Some(vec![Message::Shared(shared::Message::Material(message))])
-    };
-    harness.settle(|effect| answer(effect, false));
+    harness.answer_query::<Materials>(Ok(library()));
     harness.keys("j k j");
-    harness.settle(|effect| answer(effect, true));
+    for text in ["Answer 1", "Answer 2"] {
+        let page = v1::Page { number: 1, text: text.into(), scanned: false };
+        harness.answer_query::<MaterialPages>(Ok(v1::ReadPagesResponse {
+            pages: vec![page],
+            total_pages: 1,
+            ..Default::default()
+        }));
+    }
     harness.assert_shows("Answer 2");
+    let requested = harness.sent::<MaterialPages>();
     assert!(matches!(&requested[..], [first, second] if first != second), "{requested:?}");
 }
 
@@ -144,8 +135,7 @@ fn refresh_keeps_the_place_in_the_instructions() {
     let mut assignment = assignments().into_iter().find(|it| it.slug == "hw2").unwrap();
     assignment.settings.as_mut().unwrap().description = format!("Start here.\n\n{}", "More.\n\n".repeat(90));
     let answer = |harness: &mut Harness<Student>| {
-        let issued = harness.take(|effect| matches!(effect, Effect::Read(Read::Assignment(_)))).unwrap();
-        harness.finish(&issued, vec![Message::Assignment(Ok((assignment.clone(), NOW_MS)))]);
+        harness.answer_query::<AssignmentDetails>(Ok((assignment.clone(), NOW_MS)));
     };
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     answer(&mut harness);

@@ -1,19 +1,43 @@
-//! A fake server for tests. It responds to each effect immediately, according to a `ServerMode`.
+//! A fake server for tests. It answers each operation and effect immediately, according to a `ServerMode`.
 
 use std::collections::BTreeSet;
 
+use lectern_cli::account::TokenList;
+use lectern_cli::courses::calendar::Dates;
+use lectern_cli::courses::material::{MaterialDetails, MaterialPages, Materials};
+use lectern_cli::courses::search::Search;
+use lectern_cli::messages::notification::{MarkAllRead, Notifications};
+use lectern_cli::messages::threads::{AnnouncementList, ThreadList, ThreadMessages};
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::{BestEffort, account, calendar, discussion, material};
+use lectern_tui_kit::testkit::{FakeCall, FakeServer};
 
+use super::NOW_MS;
 use super::fixtures::{
     announcements, assignments, attempts, bare_settings, conversation, course, course_grade, dates, draft, grades,
     home, library, pages, picked_files, regrades, revisions, sample_notifications, search_results, submission, teams,
     threads, tokens, user,
 };
-use super::{NOW_MS, practice, quizzes, workbench};
-use crate::effects::{AcceptedAttempt, Effect, Message, Queued, QueuedState, Read, SubmitResult};
-use crate::model::AssignmentRef;
+use crate::app::effects::{Effect, Message};
+use crate::app::model::AssignmentRef;
+use crate::app::program::Student;
+use crate::checks::{TestResults, TestedFiles};
+use crate::courses::{AssignmentDetails, AssignmentList, CourseDetails, SavedAssignment};
+use crate::drafts::{DraftRevisions, DraftVersion};
+use crate::grades::{CourseGrade, Explanation, Grades, MyGrades, Regrades};
+use crate::home::HomeData;
+use crate::practice::{ChosenStyle, NextQuestion, Passage, Topics};
+use crate::quizzes::{LatestAnnouncements, QuizAttempt, QuizOverview};
+use crate::ssh_keys::SshKeys;
+use crate::submissions::{MyAttempts, SaveReceipt};
+use crate::submit::outbox::{Discard, OutboxItems, Queued, QueuedState};
+use crate::submit::sending::{AcceptedAttempt, SubmitResult};
+use crate::teams::TeamsOfSet;
+use crate::ui::source::Document;
+use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, WorkingFolder};
+use crate::{practice, quizzes, workbench};
 
 /// How the fake server responds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +66,136 @@ pub fn unreachable() -> Failure {
     }
 }
 
+/// An operation that waits for an answer.
+pub type Call<'a> = FakeCall<'a, Student>;
+
+impl FakeServer<Student> for ServerMode {
+    fn operation(&mut self, call: &mut Call<'_>) {
+        // A watched folder stays the same.
+        if *self == Self::Silent || call.operation.get().is_some_and(|it: &FolderChange| it.known.is_some()) {
+            return;
+        }
+        local_answers(call);
+        if *self == Self::Failing {
+            return call.fail(unreachable());
+        }
+        student_answers(*self, call);
+        shared_answers(*self, call);
+    }
+
+    fn effect(&mut self, effect: &Effect) -> Option<Vec<Message>> {
+        respond(*self, effect)
+    }
+}
+
+/// A server that answers operations in a mode, and effects with a function.
+pub struct WithEffects<F>(pub ServerMode, pub F);
+
+impl<F: FnMut(&Effect) -> Option<Vec<Message>>> FakeServer<Student> for WithEffects<F> {
+    fn operation(&mut self, call: &mut Call<'_>) {
+        self.0.operation(call);
+    }
+
+    fn effect(&mut self, effect: &Effect) -> Option<Vec<Message>> {
+        self.1(effect)
+    }
+}
+
+/// Returns `full()`, or an empty value.
+fn sample<T: Default>(mode: ServerMode, full: impl FnOnce() -> T) -> T {
+    result_for(mode, full).unwrap_or_default()
+}
+
+/// Answers the operations that don't fail with the cluster.
+fn local_answers(call: &mut Call<'_>) {
+    call.accept::<BestEffort<v1::MarkReadRequest>>();
+    call.accept::<BestEffort<v1::MarkOpenedRequest>>();
+    call.query(|_: &SavedAssignment| None);
+    call.query(|_: &WorkingFolder| None);
+    call.query(|_: &FolderChange| workbench::tests::files(0));
+    call.query(|FolderPaths(_, folder): &FolderPaths| vec![folder.join("sort.py")]);
+    if let Some(Document::Local(_, _, comments)) = call.operation.get() {
+        call.query(|_: &Document| workbench::tests::source(&super::fixtures::file("sort.py", 212), comments));
+    }
+}
+
+fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
+    call.query(|_: &HomeData| v1::GetHomeResponse { now_ms: NOW_MS, ..sample(mode, home) });
+    call.query(|_: &CourseDetails| sample(mode, course));
+    call.query(|_: &AssignmentList| sample(mode, assignments));
+    call.query(|AssignmentDetails(place): &AssignmentDetails| {
+        let found = assignments().into_iter().find(|it| it.slug == place.assignment).unwrap_or_default();
+        let bare = v1::Assignment { settings: Some(bare_settings()), attachments: Vec::new(), ..found.clone() };
+        (if mode == ServerMode::Empty { bare } else { found }, NOW_MS)
+    });
+    call.query(|_: &MyAttempts| sample(mode, attempts));
+    call.change(|it: &v1::ChooseAttemptRequest| v1::ChooseAttemptResponse { counted: Some(chosen(it.attempt)) });
+    call.accept::<v1::WithdrawPledgeRequest>();
+    call.query(|_: &SaveReceipt| "/state/receipts/hw2-3.receipt".into());
+    call.query(|_: &OutboxItems| sample(mode, queued));
+    call.change(|_: &Discard| AssignmentRef::new("cs101", "hw2"));
+    call.query(|_: &DraftRevisions| sample(mode, revisions));
+    call.query(|_: &DraftVersion| sample(mode, || Some(draft())));
+    if let Some(Document::File(file, comments)) = call.operation.get() {
+        call.query(|_: &Document| sample(mode, || workbench::tests::source(file, comments)));
+    }
+    call.query(|_: &TestResults| None);
+    call.query(|_: &TestedFiles| sample(mode, workbench::tests::tested_files));
+    call.accept::<v1::CreateThreadRequest>();
+    call.change(|_: &StartFolder| workbench::tests::folder());
+    call.query(|_: &LocalTests| sample(mode, workbench::tests::local_check));
+    call.query(|_: &RemoteTests| sample(mode, workbench::tests::remote_run));
+    call.query(|it: &MyGrades| sample(mode, || grades_with(&it.scores)));
+    call.query(|_: &CourseGrade| sample(mode, course_grade));
+    call.query(|_: &Explanation| None);
+    call.query(|_: &Regrades| sample(mode, regrades));
+    call.query(|_: &QuizOverview| sample(mode, quizzes::tests::quiz));
+    call.query(|it: &QuizAttempt| sample(mode, || (quizzes::tests::attempt(it.1), NOW_MS)));
+    call.query(|_: &LatestAnnouncements| Vec::new());
+    call.query(|_: &Topics| sample(mode, practice::tests::topics));
+    call.query(|_: &ChosenStyle| v1::ExplanationStyle::Unspecified);
+    call.change(|it: &v1::SetExplanationStyleRequest| v1::SetExplanationStyleResponse { style: it.style });
+    call.query(|_: &NextQuestion| sample(mode, practice::tests::question));
+    call.query(|_: &Passage| sample(mode, || Some(practice::tests::passage())));
+    call.change(|it: &v1::AnswerPracticeRequest| {
+        sample(mode, || practice::tests::answer_response(&it.answer.clone().unwrap_or_default()))
+    });
+    call.query(|_: &TeamsOfSet| sample(mode, teams));
+    call.accept::<v1::JoinTeamRequest>();
+    call.accept::<v1::LeaveTeamRequest>();
+    call.query(|_: &SshKeys| sample(mode, || vec![v1::SshKey { name: "laptop".into(), ..Default::default() }]));
+    call.accept::<v1::AddSshKeyRequest>();
+    call.accept::<v1::RemoveSshKeyRequest>();
+    call.change(|_: &v1::CheckInRequest| v1::CheckInResponse {
+        title: "Lab 3".into(),
+        course_slug: "cs101".into(),
+        ..Default::default()
+    });
+    call.change(|it: &v1::RequestTimeRequest| {
+        let request = v1::TimeRequest { due_at_ms: NOW_MS + i64::from(it.seconds) * 1000, ..Default::default() };
+        v1::RequestTimeResponse { request: Some(request) }
+    });
+}
+
+fn shared_answers(mode: ServerMode, call: &mut Call<'_>) {
+    call.query(|_: &TokenList| sample(mode, tokens));
+    call.accept::<v1::RevokeTokenRequest>();
+    call.query(|_: &Materials| sample(mode, library));
+    call.query(|_: &MaterialDetails| sample(mode, || library().materials.remove(0)));
+    call.query(|it: &MaterialPages| sample(mode, || pages(it.first, it.count)));
+    call.refuse::<material::PictureRequest>(Failure::local("the page is damaged"));
+    call.query(|it: &Dates| sample(mode, || dates(it.0.all)));
+    call.change(|_: &calendar::Export| 3);
+    call.query(|_: &Notifications| sample(mode, sample_notifications));
+    call.accept::<v1::MarkReadRequest>();
+    call.accept::<MarkAllRead>();
+    call.query(|_: &Search| sample(mode, search_results));
+    call.query(|_: &ThreadList| sample(mode, threads));
+    call.query(|_: &ThreadMessages| sample(mode, conversation));
+    call.query(|_: &AnnouncementList| sample(mode, announcements));
+    call.query(|_: &discussion::AnnouncementDetails| sample(mode, || announcements().remove(0)));
+}
+
 /// Returns the messages that complete `effect`, or `None` if the effect stays pending.
 pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
     // These effects don't depend on the server mode. For example, the local disk works even if the cluster is down.
@@ -49,8 +203,10 @@ pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
         Effect::SaveLocalDraft(..) => return Some(vec![Message::Kept(Ok(()))]),
         Effect::WaitingAnswers { .. } => return Some(vec![Message::WaitingAnswers(Vec::new())]),
         Effect::LastHome { .. } => return Some(vec![Message::LastHome(None)]),
-        Effect::SaveLocalAnswer { .. } | Effect::ForgetHome { .. } | Effect::Follow => return Some(Vec::new()),
-        Effect::Pause { .. } | Effect::Read(Read::FolderChange(_, Some(_))) => return None,
+        Effect::SaveLocalAnswer { .. } | Effect::SaveHome(_) | Effect::ForgetHome { .. } | Effect::Follow => {
+            return Some(Vec::new());
+        }
+        Effect::Pause { .. } => return None,
         Effect::ScanFiles(_) => return Some(vec![Message::LookedAt(Ok(picked_files()))]),
         _ => {}
     }
@@ -72,98 +228,32 @@ fn result_for<T: Default>(mode: ServerMode, full: impl FnOnce() -> T) -> Result<
 fn messages(mode: ServerMode, effect: &Effect) -> Vec<Message> {
     let message = match effect {
         Effect::Shared(effect) => return shared_messages(mode, effect),
-        Effect::Home => {
-            Message::Home(result_for(mode, home).map(|home| v1::GetHomeResponse { now_ms: NOW_MS, ..home }))
-        }
-        Effect::Read(Read::LatestAnnouncements(_)) => Message::LatestAnnouncements(result_for(mode, Vec::new)),
-        Effect::Read(Read::Course(_)) => Message::Course(result_for(mode, course)),
-        Effect::Read(Read::Assignments(_)) => Message::Assignments(result_for(mode, assignments)),
-        Effect::Read(Read::Assignment(place)) => {
-            let found = assignments().into_iter().find(|it| it.slug == place.assignment).unwrap_or_default();
-            let bare = v1::Assignment { settings: Some(bare_settings()), attachments: Vec::new(), ..found.clone() };
-            Message::Assignment(match mode {
-                ServerMode::Empty => Ok((bare, NOW_MS)),
-                mode => result_for(mode, || (found, NOW_MS)),
-            })
-        }
-        Effect::Read(Read::Attempts(_)) => Message::Attempts(result_for(mode, attempts)),
-        Effect::Read(Read::Explanation(_)) => Message::Explanation(result_for(mode, || None)),
-        Effect::Read(Read::Check(..)) => Message::Check(result_for(mode, || None)),
-        Effect::Read(Read::Source(file, comments)) => {
-            Message::Source(result_for(mode, || workbench::source(file, comments)))
-        }
-        Effect::Read(Read::TestedFiles(..)) => Message::TestedFiles(result_for(mode, workbench::tested_files)),
-        Effect::AskAboutTest { .. } => Message::AskedAboutTest(result_for(mode, Box::default)),
-        Effect::Read(Read::LocalSource(_, comments)) => {
-            Message::LocalSource(Ok(workbench::source(&super::fixtures::file("sort.py", 212), comments)))
-        }
-        Effect::Read(Read::Folder(_)) => Message::Folder(Ok(None)),
-        Effect::StartFolder(_) => Message::FolderStarted(result_for(mode, workbench::folder)),
-        Effect::Read(Read::FolderChange(..)) => Message::FolderChange(Ok(workbench::files(0))),
-        Effect::Read(Read::FolderPaths(_, folder)) => Message::FolderPaths(Ok(vec![folder.join("sort.py")])),
-        Effect::Read(Read::RemoteTests(..)) => Message::RemoteTests(result_for(mode, workbench::remote_run)),
-        Effect::Read(Read::LocalTests(..)) => Message::LocalTests(result_for(mode, workbench::local_check)),
-        Effect::Read(Read::Grades(_, scores)) => Message::Grades(result_for(mode, || grades_with(scores))),
-        Effect::Read(Read::CourseGrade(_)) => Message::CourseGrade(result_for(mode, course_grade)),
-        Effect::Read(Read::Regrades(_)) => Message::Regrades(result_for(mode, regrades)),
         Effect::OpenDraft { .. } => {
             return vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(result_for(mode, || Some(draft())))];
         }
-        Effect::Read(Read::DraftRevisions(_)) => Message::DraftRevisions(result_for(mode, revisions)),
-        Effect::Read(Read::ServerDraft(_)) | Effect::OtherDraft(..) => {
-            Message::ServerDraft(result_for(mode, || Some(draft())))
-        }
+        Effect::ReloadDraft(_) => Message::ServerDraft(result_for(mode, || Some(draft()))),
         Effect::SaveDraft { text, base, .. } => Message::DraftSaved(saved(mode, text, *base)),
         Effect::Submit(offer) => {
             let outcome = result_for(mode, submission).map(|made| SubmitResult::Submission(Box::new(stored(made))));
             Message::HandedIn { place: offer.assignment_ref.clone(), outcome }
         }
         Effect::SendQueued { .. } => Message::Queued(Ok(BTreeSet::new())),
-        Effect::Read(Read::Outbox(_)) => Message::Outbox(result_for(mode, queued)),
         Effect::SendFromOutbox { assignment_ref, .. } => {
             let outcome = result_for(mode, submission).map(|made| SubmitResult::Submission(Box::new(stored(made))));
             Message::HandedIn { place: assignment_ref.clone(), outcome }
         }
-        Effect::DiscardQueued { .. } => {
-            Message::QueuedWithdrawn(result_for(mode, || AssignmentRef::new("cs101", "hw2")))
+        Effect::StartQuiz { .. } => Message::QuizStarted(result_for(mode, || quizzes::tests::start_response(NOW_MS))),
+        Effect::SaveAnswer { base, .. } => {
+            Message::AnswerSaved(result_for(mode, || quizzes::tests::save_response(*base)))
         }
-        Effect::Read(Read::SshKeys) => {
-            Message::SshKeys(result_for(mode, || vec![v1::SshKey { name: "laptop".into(), ..Default::default() }]))
+        Effect::FinishQuiz { attempt, .. } => {
+            Message::QuizFinished(result_for(mode, || quizzes::tests::attempt(*attempt)))
         }
-        Effect::ChangeSshKeys { .. } => Message::SshKeysChanged(result_for(mode, || ())),
-        Effect::CheckIn { .. } => Message::CheckedIn(result_for(mode, || {
-            let (title, course_slug) = ("Lab 3".into(), "cs101".into());
-            Box::new(v1::CheckInResponse { title, course_slug, ..Default::default() })
-        })),
-        Effect::RequestTime { request, .. } => Message::TimeRequested(result_for(mode, || {
-            Box::new(v1::TimeRequest { due_at_ms: NOW_MS + i64::from(request.seconds) * 1000, ..Default::default() })
-        })),
-        Effect::ChooseAttempt { attempt, .. } => Message::Chosen(result_for(mode, || chosen(*attempt))),
-        Effect::Read(Read::Quiz(_)) => Message::Quiz(result_for(mode, quizzes::quiz)),
-        Effect::StartQuiz { .. } => Message::QuizStarted(result_for(mode, || quizzes::start_response(NOW_MS))),
-        Effect::Read(Read::QuizAttempt(_, attempt)) => {
-            Message::QuizAttempt(result_for(mode, || (quizzes::attempt(*attempt), NOW_MS)))
-        }
-        Effect::SaveAnswer { base, .. } => Message::AnswerSaved(result_for(mode, || quizzes::save_response(*base))),
-        Effect::FinishQuiz { attempt, .. } => Message::QuizFinished(result_for(mode, || quizzes::attempt(*attempt))),
-        Effect::Read(Read::Mastery(_)) => Message::Mastery(result_for(mode, practice::topics)),
-        Effect::Read(Read::ChosenStyle(_)) => {
-            Message::ChosenStyle(result_for(mode, || v1::ExplanationStyle::Unspecified))
-        }
-        Effect::SetStyle { style, .. } => Message::StyleSet(result_for(mode, || *style)),
-        Effect::Read(Read::Passage(..)) => Message::Passage(result_for(mode, || Some(practice::passage()))),
-        Effect::Practise { .. } => Message::Practised(result_for(mode, practice::question)),
-        Effect::AnswerPractice { answer, .. } => {
-            Message::PracticeAnswered(result_for(mode, || practice::answer_response(answer)))
-        }
-        Effect::SaveReceipt { .. } => Message::ReceiptKept(result_for(mode, || "/state/receipts/hw2-3.receipt".into())),
-        Effect::Read(Read::Teams(..)) => Message::Teams(result_for(mode, teams)),
-        Effect::SignUp { .. } => Message::SignedUp(result_for(mode, || ())),
-        Effect::CancelUpload { .. } => Message::Withdrawn(result_for(mode, || ())),
         Effect::SaveLocalDraft(..)
         | Effect::WaitingAnswers { .. }
         | Effect::SaveLocalAnswer { .. }
         | Effect::LastHome { .. }
+        | Effect::SaveHome(_)
         | Effect::ForgetHome { .. }
         | Effect::Follow
         | Effect::Pause { .. }
@@ -220,8 +310,6 @@ fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {
                 account::Message::TimeZoneChosen(result_for(mode, || zone.clone()))
             }
             account::Effect::SignOut => account::Message::SignOutFinished(result_for(mode, || ())),
-            account::Effect::Tokens => account::Message::Tokens(result_for(mode, tokens)),
-            account::Effect::RevokeToken { .. } => account::Message::Revoked(result_for(mode, || ())),
             account::Effect::Join { .. } => account::Message::Joined(result_for(mode, || v1::JoinCourseResponse {
                 course_slug: "ph110".into(),
                 course_title: "Mechanics".into(),
@@ -242,57 +330,19 @@ fn shared_messages(mode: ServerMode, effect: &shared::Effect) -> Vec<Message> {
                 result_for(mode, user).map(|user| account::SignedIn { user, save_error: None }),
             ),
         }),
-        shared::Effect::Material(effect) => shared::Message::Material(match effect {
-            material::Effect::List { .. } => material::Message::Listed(result_for(mode, library)),
-            material::Effect::Pages { first, count, .. } => {
-                material::Message::Pages(result_for(mode, || pages(*first, *count)))
-            }
-            material::Effect::Picture(_) => material::Message::Picture(Err(Failure::local("the page is damaged"))),
-            material::Effect::MarkOpened { .. } => material::Message::Opened(result_for(mode, || ())),
-            material::Effect::Save { .. } => {
-                material::Message::Saved(result_for(mode, || "/home/zoe/notes.pdf".into()))
-            }
-        }),
-        shared::Effect::Calendar(effect) => shared::Message::Calendar(match effect {
-            calendar::Effect::Dates { all } => calendar::Message::Dates(result_for(mode, || dates(*all))),
-            calendar::Effect::Export { path, .. } => {
-                calendar::Message::Exported(result_for(mode, || (path.clone(), 3)))
-            }
-        }),
-        shared::Effect::Notifications(effect) => shared::Message::Notifications(match effect {
-            notifications::Effect::List => notifications::Message::Listed(result_for(mode, sample_notifications)),
-            notifications::Effect::Read { .. } | notifications::Effect::ReadAll => {
-                notifications::Message::Marked(result_for(mode, || ()))
-            }
-        }),
-        shared::Effect::Search(effect) => shared::Message::Search(match effect {
-            search::Effect::Find { .. } => search::Message::Found(result_for(mode, search_results)),
-            search::Effect::Material { course, page, .. } => search::Message::Material(result_for(mode, || {
-                let material = library().materials.remove(0);
-                Box::new(search::MaterialAtPage { course: course.clone(), material, page: *page })
-            })),
-        }),
+        shared::Effect::Material(_) => {
+            shared::Message::Material(material::Message::Saved(result_for(mode, || "/home/zoe/notes.pdf".into())))
+        }
         shared::Effect::Discussion(effect) => shared::Message::Discussion(match effect {
-            discussion::Effect::Threads { .. } => discussion::Message::Threads(result_for(mode, threads)),
-            discussion::Effect::Announcements { .. } => {
-                discussion::Message::Announcements(result_for(mode, announcements))
-            }
-            discussion::Effect::Sections { .. } => discussion::Message::Sections(Ok(Vec::new())),
-            discussion::Effect::Announcement { .. } => {
-                discussion::Message::Announcement(result_for(mode, || announcements().remove(0)))
-            }
-            discussion::Effect::Thread { .. } => discussion::Message::Thread(result_for(mode, conversation)),
-            discussion::Effect::Cited { .. } => discussion::Message::Cited(Err(Failure::local("it is gone"))),
             discussion::Effect::AskTutor { .. } => {
                 discussion::Message::Tutor(discussion::TutorUpdate::Failed(Failure::local("no tutor is running")))
             }
             discussion::Effect::LoadDraft { .. }
             | discussion::Effect::SaveDraft { .. }
             | discussion::Effect::DeleteDraft { .. } => discussion::Message::DraftLoaded(None),
-            discussion::Effect::MarkRead(_) => discussion::Message::Marked(result_for(mode, || ())),
-            discussion::Effect::Change { .. } => {
-                discussion::Message::Changed(result_for(mode, || ()).map(|()| discussion::ChangeResult::Deleted))
-            }
+            discussion::Effect::Change { .. } => discussion::Message::Changed(
+                result_for(mode, v1::Announcement::default).map(discussion::ChangeResult::Announcement),
+            ),
         }),
     };
     vec![Message::Shared(message)]
@@ -305,8 +355,8 @@ pub fn browser_sign_in_response() -> v1::BeginSingleSignOnResponse {
 }
 
 /// Returns the grades, with the result of what-if scores.
-fn grades_with(scores: &lectern_cli::grading::what_if::Scores) -> crate::model::Grades {
+fn grades_with(scores: &lectern_cli::grading::what_if::Scores) -> Grades {
     let grades = grades();
     let projection = lectern_cli::grading::what_if::calculate(&grades.rows, &grades.groups, &grades.policy, scores);
-    crate::model::Grades { what_if: Some((scores.clone(), projection)), ..grades }
+    Grades { what_if: Some((scores.clone(), projection)), ..grades }
 }

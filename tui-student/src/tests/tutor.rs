@@ -1,16 +1,20 @@
 //! Tests for asking the tutor a question and showing its answer.
 
+use lectern_cli::courses::material::MaterialDetails;
+use lectern_cli::messages::threads::ThreadMessages;
 use lectern_client::WatchItem;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, Work};
 use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::discussion::{self, Role, ThreadScreen, WriteScreen};
+use lectern_tui_kit::shared::discussion;
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::testkit::Harness;
 
 use super::{NOW_MS, open};
-use crate::effects::{Effect, Message};
-use crate::program::Student;
+use crate::app::effects::{Effect, Message};
+use crate::app::program::Student;
+use crate::tests::server::ServerMode;
 
 pub fn thread(asked_of: v1::AskedOf) -> v1::Thread {
     v1::Thread {
@@ -55,10 +59,7 @@ pub fn tutor_event(event: v1::ask_event::Event) -> Message {
 
 /// Completes the pending thread request with `messages`.
 pub fn load(harness: &mut Harness<Student>, asked_of: v1::AskedOf, messages: Vec<v1::ThreadMessage>) {
-    let is_load = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Thread { .. }));
-    let loading = harness.take(is_load).expect("the thread is requested");
-    let conversation = discussion::Conversation { thread: thread(asked_of), messages };
-    harness.finish(&loading, vec![wrap_message(discussion::Message::Thread(Ok(conversation)))]);
+    harness.answer_query::<ThreadMessages>(Ok(discussion::Conversation { thread: thread(asked_of), messages }));
 }
 
 pub fn is_ask_tutor(effect: &Effect) -> bool {
@@ -128,12 +129,13 @@ fn citation_key_opens_cited_page() {
     let answer = v1::TutorAnswer { citations: vec![citation], ..v1::TutorAnswer::default() };
     load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "When it is false [1].", Some(answer))]);
     harness.keys("o");
-    let is_cited = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Cited { page: 3, .. }));
-    let opening = harness.take(is_cited).expect("the cited material is requested");
+    assert_eq!(harness.last::<MaterialDetails>().material, "m1");
     let material =
         v1::Material { title: "Notes".into(), kind: v1::MaterialKind::Pdf.into(), ..v1::Material::default() };
-    harness.finish(&opening, vec![wrap_message(discussion::Message::Cited(Ok((material, 3))))]);
+    harness.answer_query::<MaterialDetails>(Ok(material));
     harness.assert_shows("Notes");
+    harness.serve(&mut ServerMode::Ready);
+    harness.assert_shows("page 3 of 3");
 }
 
 /// Returns a question, and a quoted answer that is longer than the screen.
@@ -246,5 +248,5 @@ fn one_line_is_whole_question_for_tutor() {
     let mut harness = open(WriteScreen::question("cs101", "", Role::Student));
     harness.type_text("What is a stack?");
     harness.keys("alt-t ctrl-s");
-    assert_eq!(super::chat::new_thread(&harness).body, "What is a stack?");
+    assert_eq!(crate::chat::tests::new_thread(&harness).body, "What is a stack?");
 }

@@ -7,7 +7,8 @@ pub mod ssh;
 use clap::{ArgGroup, Args, Subcommand};
 use lectern_client::{ClusterAddress, CreatedSecret, ListedSecret};
 use lectern_proto::v1;
-use lectern_session::{Connected, Error, Result, Session, input, output, pages};
+use lectern_proto::v1::EventKind;
+use lectern_session::{Connected, Error, Query, Result, Session, input, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
@@ -283,7 +284,7 @@ async fn token(command: TokenCommand, session: &Session) -> Result<()> {
 
 async fn create_token(name: String, lifetime_days: u32, session: &Session) -> Result<()> {
     let list = async || {
-        let tokens = fetch_tokens(session).await?.into_iter().filter(|it| it.name == name.trim() && !it.current);
+        let tokens = TokenList.run(session).await?.into_iter().filter(|it| it.name == name.trim() && !it.current);
         let listed = tokens.map(|it| ListedSecret {
             id: it.token_id,
             created_at_ms: it.created_at_ms,
@@ -317,12 +318,21 @@ pub fn revoked_note(revoked: &[String]) -> String {
     format!("\nAn earlier attempt had no answer. Its result ({}) is revoked.", revoked.join(", "))
 }
 
-async fn fetch_tokens(session: &Session) -> Result<Vec<v1::Token>> {
-    pages::all(session, |page_token| v1::ListTokensRequest { page_token, ..Default::default() }).await
+/// The tokens of the caller's devices and scripts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TokenList;
+
+impl Query for TokenList {
+    type Output = Vec<v1::Token>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListTokensRequest::default()).await
+    }
 }
 
 async fn list_tokens(session: &Session) -> Result<()> {
-    let tokens = fetch_tokens(session).await?;
+    let tokens = TokenList.run(session).await?;
     let value = json::list("tokens", tokens.iter().map(token_json).collect());
     session.show(value, || {
         let rows = tokens.iter().map(|token| {

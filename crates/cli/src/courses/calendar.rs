@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use lectern_client::{Destination, read_regular};
+use lectern_proto::v1::EventKind;
 use lectern_proto::{MAX_REQUEST_BYTES, v1};
 use lectern_session::args::{CourseArg, ForceArg};
-use lectern_session::{Error, Result, Session, output};
+use lectern_session::{Error, Query, Result, Session, output};
 use lectern_text as text;
 use lectern_text::format::rfc3339;
 use lectern_text::table::{cut, keep, spare};
@@ -158,4 +159,18 @@ fn date_json(date: &v1::CalendarDate) -> Value {
         "assignment": date.assignment_slug, "assignment_id": date.assignment_id, "title": date.title,
         "points_possible": text::points(date.points_possible), "submitted": date.submitted,
     })
+}
+
+/// The upcoming dates, soonest first.
+#[derive(Clone, Debug)]
+pub struct Dates(pub DateFilterArgs);
+
+impl Query for Dates {
+    type Output = Vec<v1::CalendarDate>;
+    const EVENTS: &[EventKind] =
+        &[EventKind::Assignment, EventKind::Course, EventKind::Enrollment, EventKind::Grading, EventKind::Submission];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(self.0.request(String::new())).await
+    }
 }

@@ -2,7 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, input, pages};
+use lectern_session::{Result, Session, input};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
@@ -15,13 +15,8 @@ pub const NO_COURSES: &str = "You have no courses yet. A course appears here onc
 /// Prints the user's courses (or every course, if `all` is set), latest term first. A non-empty `term` limits the list
 /// to that term.
 pub async fn list(all: bool, term: String, session: &Session) -> Result<()> {
-    let request = |page_token| v1::ListCoursesRequest {
-        page_token,
-        all,
-        term: term.clone(),
-        ..v1::ListCoursesRequest::default()
-    };
-    let mut courses = pages::all(session, request).await?;
+    let request = v1::ListCoursesRequest { all, term: term.clone(), ..v1::ListCoursesRequest::default() };
+    let mut courses = session.list(request).await?;
     courses.sort_by_cached_key(|course| {
         let starts = course.in_term.as_ref().and_then(|term| term.starts_at_ms);
         (std::cmp::Reverse(starts), course.term.clone(), course.slug.clone())

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::Subcommand;
 use lectern_client::{Code, LocalFile};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_session::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Error, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
@@ -71,9 +72,9 @@ pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
 
 /// Fetches a material.
 pub async fn get(material: &AssignmentRef, session: &Session) -> Result<v1::Material> {
-    let request = v1::GetMaterialRequest { course: material.course.clone(), material: material.assignment.clone() };
-    match session.call(request).await {
-        Ok(response) => Ok(response.material.unwrap_or_default()),
+    let query = MaterialDetails { course: material.course.clone(), material: material.assignment.clone() };
+    match query.run(session).await {
+        Ok(found) => Ok(found),
         Err(error) => Err(with_advice(error, material, session).await),
     }
 }
@@ -100,12 +101,7 @@ fn advice(wanted: &AssignmentRef, materials: &[v1::Material]) -> String {
 }
 
 async fn all(course: &str, session: &Session) -> Result<Vec<v1::Material>> {
-    pages::all(session, |page_token| v1::ListMaterialsRequest {
-        course: course.into(),
-        page_token,
-        ..Default::default()
-    })
-    .await
+    session.list(v1::ListMaterialsRequest { course: course.into(), ..Default::default() }).await
 }
 
 /// Returns a material's path, such as `week1/notes.md`.
@@ -196,13 +192,7 @@ fn visibility(material: &v1::Material, modules: &[v1::Module]) -> String {
 
 /// Prints a course's materials.
 pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Result<()> {
-    let modules = pages::all(session, |page_token| v1::ListModulesRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
-    let materials = all(&course.to_string(), session).await?;
+    let Library { modules, materials } = Materials::of(course).run(session).await?;
     let value = json!({
         "modules": modules.iter().map(json::module).collect::<Vec<_>>(),
         "materials": materials.iter().map(json::material).collect::<Vec<_>>(),
@@ -234,13 +224,9 @@ pub async fn list(course: &CourseArg, viewer: Viewer, session: &Session) -> Resu
 }
 
 async fn read_pages(material: &AssignmentRef, pages: PagesArg, session: &Session) -> Result<()> {
-    let request = v1::ReadPagesRequest {
-        course: material.course.clone(),
-        material: material.assignment.clone(),
-        first_page: pages.page,
-        page_count: pages.pages,
-    };
-    let response = match session.call(request).await {
+    let AssignmentRef { course, assignment: slug } = material.clone();
+    let query = MaterialPages { course, material: slug, first: pages.page, count: pages.pages };
+    let response = match query.run(session).await {
         Ok(response) => response,
         Err(error) => return Err(with_advice(error, material, session).await),
     };
@@ -278,6 +264,94 @@ async fn mark_opened(material: &AssignmentRef, session: &Session) -> Result<()> 
         // The server records the opening of a material only for students. Staff get a `WRONG_ROLE` error, so ignore it.
         Err(error) if error.is_refused_for("WRONG_ROLE") => Ok(()),
         other => other.map(|_| ()),
+    }
+}
+
+/// A course's modules and materials.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Library {
+    /// The modules, in course order.
+    pub modules: Vec<v1::Module>,
+    /// The materials, in course order.
+    pub materials: Vec<v1::Material>,
+}
+
+/// A course's modules and materials.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Materials {
+    /// The course's slug.
+    pub course: String,
+}
+
+impl Query for Materials {
+    type Output = Library;
+    const EVENTS: &[EventKind] = &[EventKind::Material, EventKind::Module, EventKind::Course];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let modules = session.list(v1::ListModulesRequest { course: self.course.clone(), ..Default::default() });
+        let (modules, materials) = tokio::try_join!(modules, all(&self.course, session))?;
+        Ok(Library { modules, materials })
+    }
+}
+
+impl Materials {
+    /// Creates the query for the course with this slug.
+    pub fn of(course: &str) -> Self {
+        Self { course: course.to_owned() }
+    }
+}
+
+/// One material, without its text.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MaterialDetails {
+    /// The course's slug.
+    pub course: String,
+    /// The material's slug or id.
+    pub material: String,
+}
+
+impl Query for MaterialDetails {
+    type Output = v1::Material;
+    const EVENTS: &[EventKind] = &[EventKind::Material];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let Self { course, material } = self.clone();
+        Ok(session.call(v1::GetMaterialRequest { course, material }).await?.material.unwrap_or_default())
+    }
+}
+
+/// A range of pages of a material's text.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MaterialPages {
+    /// The course's slug.
+    pub course: String,
+    /// The material's slug or id.
+    pub material: String,
+    /// The first page, counted from 1.
+    pub first: u32,
+    /// The number of pages.
+    pub count: u32,
+}
+
+impl Query for MaterialPages {
+    type Output = v1::ReadPagesResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Material];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let Self { course, material, first, count } = self.clone();
+        session.call(v1::ReadPagesRequest { course, material, first_page: first, page_count: count }).await
     }
 }
 

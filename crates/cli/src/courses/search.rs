@@ -2,8 +2,9 @@
 
 use clap::{Args, ValueEnum};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session};
+use lectern_session::{Query, Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 
@@ -58,7 +59,7 @@ pub async fn run(args: SearchArgs, session: &Session) -> Result<()> {
         kinds: args.kind.into_iter().map(|kind| v1::SearchKind::from(kind).into()).collect(),
         limit: args.limit,
     };
-    let found = session.call(request).await?;
+    let found = Search(request).run(session).await?;
     let mut value = json::list("hits", found.hits.iter().map(hit_json).collect());
     value["incomplete"] = found.incomplete.into();
     session.show(value, || {
@@ -103,6 +104,19 @@ fn hit_json(hit: &v1::SearchHit) -> Value {
         "page": (hit.page > 0).then_some(hit.page),
         "excerpt": hit.excerpt.iter().map(|part| json!({"text": part.text, "found": part.found})).collect::<Vec<_>>(),
     })
+}
+
+/// The hits of a search, best first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Search(pub v1::SearchRequest);
+
+impl Query for Search {
+    type Output = v1::SearchResponse;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.call(self.0.clone()).await
+    }
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use clap::Args;
 use lectern_client::Code;
 use lectern_proto::v1;
 use lectern_session::args::AssignmentRef;
-use lectern_session::{Error, Result, Session, pages};
+use lectern_session::{Error, Result, Session};
 use lectern_text as text;
 
 use crate::coursework::assignment;
@@ -117,13 +117,8 @@ impl SectionArg {
             let message = format!("{course} has no section `{typed}`; choose one of: {}", names.join(", "));
             return Err(Error::refused(Code::NotFound, "NOT_FOUND", text::clean(&message)));
         };
-        let request = |page_token| v1::ListEnrollmentsRequest {
-            course: course.into(),
-            page_size: 500,
-            page_token,
-            ..Default::default()
-        };
-        let section = Section::all(&pages::all(session, request).await?).into_iter().find(|it| it.name == found.name);
+        let request = v1::ListEnrollmentsRequest { course: course.into(), ..Default::default() };
+        let section = Section::all(&session.list(request).await?).into_iter().find(|it| it.name == found.name);
         Ok(Some(section.unwrap_or_else(|| Section { name: found.name.clone(), ..Section::default() })))
     }
 

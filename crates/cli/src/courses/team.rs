@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use lectern_proto::v1;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Result, Session};
 use lectern_text as text;
 use serde_json::{Value, json};
 
@@ -54,13 +54,7 @@ async fn list_sets(course: &CourseArg, session: &Session) -> Result<()> {
 }
 
 async fn list_teams(course: &CourseArg, team_set: &str, section: &SectionArg, session: &Session) -> Result<()> {
-    let teams = pages::all(session, |page_token| v1::ListTeamsRequest {
-        course: course.to_string(),
-        team_set: team_set.to_owned(),
-        page_token,
-        ..Default::default()
-    });
-    let teams = teams.await?;
+    let teams = in_set(course, team_set, session).await?;
     let teams = section.filter(&course.to_string(), teams, session).await?;
     session.show(json::list("teams", teams.iter().map(json::team).collect()), || {
         let names = Names::new(teams.iter().flat_map(|team| &team.members));
@@ -96,4 +90,10 @@ pub fn set_to_json(set: &v1::TeamSet) -> Value {
         "id": set.set_id, "name": set.name, "max_size": set.max_size, "self_sign_up": set.self_sign_up,
         "teams": set.teams, "mine": set.mine.as_ref().map(json::team),
     })
+}
+
+/// Fetches the teams of a team set.
+pub async fn in_set(course: &str, team_set: &str, session: &Session) -> Result<Vec<v1::Team>> {
+    let (course, team_set) = (course.to_owned(), team_set.to_owned());
+    session.list(v1::ListTeamsRequest { course, team_set, ..Default::default() }).await
 }

@@ -4,7 +4,7 @@ use clap::Subcommand;
 use lectern_client::outbox::is_cluster_unavailable;
 use lectern_proto::v1;
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session, output, pages};
+use lectern_session::{Result, Session, output};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 
@@ -48,7 +48,8 @@ pub async fn get(assignment: &AssignmentRef, session: &Session) -> Result<v1::As
     Ok(fetch(assignment, session).await?.assignment.unwrap_or_default())
 }
 
-async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
+/// Fetches an assignment and the cluster time, and saves the assignment for offline use.
+pub async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
     let request =
         v1::GetAssignmentRequest { course: assignment.course.clone(), assignment: assignment.assignment.clone() };
     let response = session.call(request).await?;
@@ -58,13 +59,13 @@ async fn fetch(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetA
     Ok(response)
 }
 
+/// Fetches the assignments of the course with this slug.
+pub async fn all(course: &str, session: &Session) -> Result<Vec<v1::Assignment>> {
+    session.list(v1::ListAssignmentsRequest { course: course.to_owned(), ..Default::default() }).await
+}
+
 async fn list(course: &CourseArg, section: &SectionArg, session: &Session) -> Result<()> {
-    let assignments = pages::all(session, |page_token| v1::ListAssignmentsRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let assignments = all(course, session).await?;
     let assignments = section.filter(&course.to_string(), assignments, session).await?;
     let value = json::list("assignments", assignments.iter().map(json::assignment).collect());
     session.show(value, || {

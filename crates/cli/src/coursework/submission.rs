@@ -37,27 +37,7 @@ pub async fn get_with_counted(
 
 /// Prints all attempts and unfinished uploads of `user`, or of the caller if `user` is empty.
 pub async fn print_attempts(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<()> {
-    let mut attempts = Vec::new();
-    let mut pledges = Vec::new();
-    let mut page_token = String::new();
-    let counted = loop {
-        let request = v1::ListAttemptsRequest {
-            course: assignment.course.clone(),
-            assignment: assignment.assignment.clone(),
-            user: user.into(),
-            page_token,
-            ..Default::default()
-        };
-        let mut page = session.call(request).await?;
-        attempts.append(&mut page.attempts);
-        if !page.pledges.is_empty() {
-            pledges = page.pledges;
-        }
-        if page.next_page_token.is_empty() {
-            break page.counted;
-        }
-        page_token = page.next_page_token;
-    };
+    let v1::ListAttemptsResponse { attempts, pledges, counted, .. } = attempts(assignment, user, session).await?;
     let value = json!({
         "attempts": attempts.iter().map(json::submission).collect::<Vec<_>>(),
         "pledges": pledges.iter().map(json::pledge).collect::<Vec<_>>(), "counted": json::counted(counted.as_ref()),
@@ -250,6 +230,24 @@ pub async fn latest(assignment: &AssignmentRef, session: &Session) -> Result<Opt
         return Ok(counted.submission);
     }
     Ok(session.call(request(counted.attempts)).await?.submission)
+}
+
+/// Fetches all pages of a user's attempts and unfinished uploads, as one response. An empty `user` means the caller.
+pub async fn attempts(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<v1::ListAttemptsResponse> {
+    let AssignmentRef { course, assignment } = assignment.clone();
+    let mut request = v1::ListAttemptsRequest { course, assignment, user: user.into(), ..Default::default() };
+    let (mut attempts, mut pledges) = (Vec::new(), Vec::new());
+    loop {
+        let mut page = session.call(request.clone()).await?;
+        attempts.append(&mut page.attempts);
+        if !page.pledges.is_empty() {
+            pledges = std::mem::take(&mut page.pledges);
+        }
+        if page.next_page_token.is_empty() {
+            return Ok(v1::ListAttemptsResponse { attempts, pledges, ..page });
+        }
+        request.page_token = page.next_page_token;
+    }
 }
 
 #[cfg(test)]

@@ -1,8 +1,9 @@
 //! Lists and describes requests for an extension.
 
-use lectern_proto::v1::{self, TimeRequestState};
+use lectern_proto::v1;
+use lectern_proto::v1::TimeRequestState;
 use lectern_session::args::ScopeArg;
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep};
 use serde_json::{Value, json};
@@ -13,14 +14,14 @@ use crate::json;
 
 /// Prints the extension requests that the signed-in user may see.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
-    let all = pages::all(session, |page_token| v1::ListTimeRequestsRequest {
-        course: scope.course.clone(),
-        assignment: scope.assignment.clone(),
-        pending_only,
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let all = session
+        .list(v1::ListTimeRequestsRequest {
+            course: scope.course.clone(),
+            assignment: scope.assignment.clone(),
+            pending_only,
+            ..Default::default()
+        })
+        .await?;
     let all = section.filter(&scope.course, all, session).await?;
     session.show(json::list("requests", all.iter().map(to_json).collect()), || {
         let rows = all.iter().map(|it| {

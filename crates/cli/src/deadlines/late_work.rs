@@ -2,7 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_session::args::ScopeArg;
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 
@@ -11,14 +11,14 @@ use crate::json;
 
 /// Prints the late-work requests that the user may see, for a course or a single assignment.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
-    let requests = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
-        course: scope.course.clone(),
-        assignment: scope.assignment.clone(),
-        pending_only,
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let requests = session
+        .list(v1::ListExtensionRequestsRequest {
+            course: scope.course.clone(),
+            assignment: scope.assignment.clone(),
+            pending_only,
+            ..Default::default()
+        })
+        .await?;
     let requests = section.filter(&scope.course, requests, session).await?;
     let value = json::list("requests", requests.iter().map(json::extension_request).collect());
     session.show(value, || {

@@ -2,5 +2,6 @@
 
 pub mod notification;
 pub mod published;
+mod queries;
 pub mod threads;
 pub mod tutor;

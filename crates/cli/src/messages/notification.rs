@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use clap::{Args, Subcommand};
-use lectern_proto::v1::{self, Notification, NotificationKind};
-use lectern_session::{Result, Session, pages};
+use lectern_proto::v1;
+use lectern_proto::v1::{EventKind, Notification, NotificationKind};
+use lectern_session::{Change, Query, Result, Session};
 use lectern_text as text;
 use lectern_text::format::rfc3339;
 use lectern_text::table::{cut, keep, spare};
@@ -44,10 +45,10 @@ pub async fn run(command: NotificationCommand, session: &Session) -> Result<()> 
         NotificationCommand::List { unread } => list(unread, session).await,
         NotificationCommand::Read(ReadArgs { ids, all }) => {
             if all {
-                mark_all_read(session).await?;
+                MarkAllRead.apply(session).await?;
             } else {
                 for (course, notification_ids) in group_by_course(fetch_unread(session).await?, &ids) {
-                    session.call(v1::MarkReadRequest { course, notification_ids, ..Default::default() }).await?;
+                    session.call(mark_read(&course, notification_ids)).await?;
                 }
             }
             let unread = fetch_unread(session).await?.len();
@@ -69,24 +70,61 @@ fn group_by_course(unread: Vec<Notification>, ids: &[String]) -> BTreeMap<String
     groups
 }
 
-/// Marks all notifications as read, repeating the call until none are left.
-pub async fn mark_all_read(session: &Session) -> Result<()> {
-    loop {
-        let marked = session.call(v1::MarkReadRequest { everything: true, ..Default::default() }).await?;
-        if marked.still_unread == 0 {
-            return Ok(());
-        }
+/// Returns the request that marks notifications as read. Without the course, the cluster would have to look for them in
+/// all of the caller's courses.
+pub fn mark_read(course: &str, notification_ids: Vec<String>) -> v1::MarkReadRequest {
+    v1::MarkReadRequest { course: course.to_owned(), notification_ids, ..Default::default() }
+}
+
+/// Marks all notifications as read.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MarkAllRead;
+
+impl Change for MarkAllRead {
+    type Output = ();
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let request = v1::MarkReadRequest { everything: true, ..Default::default() };
+        while session.call(request.clone()).await?.still_unread > 0 {}
+        Ok(())
+    }
+}
+
+/// The caller's notifications, newest first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Notifications {
+    /// Whether to leave out those that are read.
+    pub unread_only: bool,
+    /// The maximum number.
+    pub limit: usize,
+}
+
+impl Query for Notifications {
+    type Output = Vec<Notification>;
+    const EVENTS: &[EventKind] = &[
+        EventKind::Announcement,
+        EventKind::Assignment,
+        EventKind::ExtensionRequest,
+        EventKind::Grade,
+        EventKind::Grading,
+        EventKind::Material,
+        EventKind::Module,
+        EventKind::ReadState,
+        EventKind::Thread,
+    ];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let request = v1::ListNotificationsRequest { unread_only: self.unread_only, ..Default::default() };
+        session.list_at_most(self.limit, request).await
     }
 }
 
 async fn fetch_unread(session: &Session) -> Result<Vec<Notification>> {
-    let request = |page_token| v1::ListNotificationsRequest { unread_only: true, page_token, ..Default::default() };
-    pages::all(session, request).await
+    Notifications { unread_only: true, limit: usize::MAX }.run(session).await
 }
 
 async fn list(unread_only: bool, session: &Session) -> Result<()> {
-    let request = |page_token| v1::ListNotificationsRequest { unread_only, page_token, ..Default::default() };
-    let all = pages::all(session, request).await?;
+    let all = Notifications { unread_only, limit: usize::MAX }.run(session).await?;
     let value = json::list("notifications", all.iter().map(notification_json).collect());
     session.show(value, || {
         let rows = all.iter().map(|it| {

@@ -1,12 +1,14 @@
 //! Subcommands for threads and announcements, for both students and staff.
 
+pub use super::queries::{AnnouncementList, Conversation, ThreadList, ThreadMessages};
+
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use lectern_client::Code;
 use lectern_proto::v1;
 use lectern_session::args::{CourseArg, NumberedArg, ScopeArg};
-use lectern_session::{Error, Result, Session, input, pages};
+use lectern_session::{Error, Query as _, Result, Session, input};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
@@ -132,13 +134,7 @@ pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
 }
 
 async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
-    let threads = pages::all(session, |page_token| v1::ListThreadsRequest {
-        course: course.to_string(),
-        open_only,
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let threads = ThreadList { course: course.to_string(), open_only }.run(session).await?;
     let threads = section.filter(&course.to_string(), threads, session).await?;
     let value = json::list("threads", threads.iter().map(json::thread).collect());
     session.show(value, || {
@@ -161,22 +157,8 @@ async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session
 
 /// Fetches a thread with all its messages.
 pub(crate) async fn read(thread: &NumberedArg, session: &Session) -> Result<(v1::Thread, Vec<v1::ThreadMessage>)> {
-    let mut messages = Vec::new();
-    let mut page_token = String::new();
-    loop {
-        let request = v1::GetThreadRequest {
-            course: thread.course.clone(),
-            number: thread.number,
-            page_token,
-            ..Default::default()
-        };
-        let mut page = session.call(request).await?;
-        messages.append(&mut page.messages);
-        if page.next_page_token.is_empty() {
-            return Ok((page.thread.unwrap_or_default(), messages));
-        }
-        page_token = page.next_page_token;
-    }
+    let found = ThreadMessages { course: thread.course.clone(), number: thread.number }.run(session).await?;
+    Ok((found.thread, found.messages))
 }
 
 async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
@@ -285,12 +267,7 @@ pub async fn announcement(command: AnnouncementCommand, session: &Session) -> Re
 }
 
 async fn announcements(course: &CourseArg, limit: usize, session: &Session) -> Result<Vec<v1::Announcement>> {
-    pages::at_most(session, limit, |page_token| v1::ListAnnouncementsRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await
+    AnnouncementList { course: course.to_string(), limit }.run(session).await
 }
 
 async fn mark_announcement_read(course: &CourseArg, announcement: &v1::Announcement, session: &Session) -> Result<()> {

@@ -5,9 +5,10 @@ use std::time::Duration;
 use clap::ValueEnum;
 use lectern_client::{ClientError, citation_label};
 use lectern_items::kind_name;
-use lectern_proto::v1::{self, ExplanationStyle};
+use lectern_proto::v1;
+use lectern_proto::v1::ExplanationStyle;
 use lectern_session::args::CourseArg;
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::{Value, json};
@@ -96,13 +97,9 @@ pub fn level(topic: &v1::TopicMastery) -> &'static str {
 
 /// Fetches a student's mastery of each topic, sorted by `sort_weakest_first`. An empty `user` means the caller.
 pub async fn mastery(course: &CourseArg, user: &str, session: &Session) -> Result<Vec<v1::TopicMastery>> {
-    let mut topics = pages::all(session, |page_token| v1::ListMasteryRequest {
-        course: course.to_string(),
-        user: user.into(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let mut topics = session
+        .list(v1::ListMasteryRequest { course: course.to_string(), user: user.into(), ..Default::default() })
+        .await?;
     sort_weakest_first(&mut topics);
     Ok(topics)
 }

@@ -4,9 +4,10 @@ use clap::Subcommand;
 use lectern_grading::decimal::Decimal;
 use lectern_grading::scientific::Scientific;
 use lectern_items::{keep_name, kind_name, when_name};
-use lectern_proto::v1::{self, ItemKind, QuizAttemptState};
+use lectern_proto::v1;
+use lectern_proto::v1::{ItemKind, QuizAttemptState};
 use lectern_session::args::{AssignmentRef, CourseArg};
-use lectern_session::{Result, Session, pages};
+use lectern_session::{Result, Session};
 use lectern_text as text;
 use lectern_text::table::{cut, keep, spare};
 use serde_json::json;
@@ -72,12 +73,7 @@ pub async fn attempt(
 }
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
-    let all = pages::all(session, |page_token| v1::ListAssignmentsRequest {
-        course: course.to_string(),
-        page_token,
-        ..Default::default()
-    })
-    .await?;
+    let all = crate::coursework::assignment::all(course, session).await?;
     let quizzes: Vec<v1::Assignment> = all.into_iter().filter(is_quiz).collect();
     let value = json::list("quizzes", quizzes.iter().map(json::assignment).collect());
     session.show(value, || {

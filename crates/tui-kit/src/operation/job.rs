@@ -22,6 +22,7 @@ pub struct Job<P: Program> {
     then: Then<P, Box<dyn Any + Send>>,
     question: Option<Confirm>,
     is_quiet: bool,
+    failure_summary: Option<&'static str>,
 }
 
 impl<P: SharedScreens> Job<P> {
@@ -42,7 +43,7 @@ impl<P: SharedScreens> Job<P> {
 
     fn new<T: 'static>(operation: Operation<P>, then: impl FnOnce(T, &mut Cx<'_, P>) + 'static) -> Self {
         let then: Then<P, _> = Box::new(|output, cx| then(erased::output(output), cx));
-        Self { operation, then, question: None, is_quiet: false }
+        Self { operation, then, question: None, is_quiet: false, failure_summary: None }
     }
 
     /// Shows `message` after a success.
@@ -71,16 +72,22 @@ impl<P: SharedScreens> Job<P> {
         Self { question: Some(question), ..self }
     }
 
+    /// Starts the toast of a failure with `summary`, such as `The token was not revoked`.
+    pub fn failing(self, summary: &'static str) -> Self {
+        Self { failure_summary: Some(summary), ..self }
+    }
+
     /// Shows no toast for a failure, unless a change fails and nobody holds its ticket.
     pub fn quiet(self) -> Self {
         Self { is_quiet: true, ..self }
     }
 
     pub(super) fn start(self, cx: &mut Cx<'_, P>) -> Ticket<()> {
-        let Self { operation, then, question, is_quiet } = self;
+        let Self { operation, then, question, is_quiet, failure_summary } = self;
         launch(operation, question, cx, move |answer, cx| {
             if let (Err(failure), false) = (&answer, is_quiet) {
-                cx.toast(Tone::Bad, failure.sentence());
+                let summarized = |summary| format!("{summary}: {}", placeholders::failure_message(failure));
+                cx.toast(Tone::Bad, failure_summary.map_or_else(|| failure.sentence(), summarized));
             }
             (answer.map(|output| then(output, cx)), !is_quiet)
         })

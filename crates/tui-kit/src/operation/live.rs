@@ -44,10 +44,21 @@ impl<Q: Query> Live<Q> {
         Self { query: Some(query), is_stale: true, ..Self::default() }
     }
 
+    /// Creates a value that is up to date, and so loads only after an event or a reload.
+    pub fn known(query: Q, value: Q::Output) -> Self {
+        Self { query: Some(query), remote: Remote::known(value), ..Self::default() }
+    }
+
     /// Replaces the query. The old result stays until the new one arrives.
     pub fn set(&mut self, query: Q) {
         self.query = Some(query);
         self.ticket = Ticket::default();
+        self.is_stale = true;
+    }
+
+    /// Replaces the query, but lets a request in flight end first. Use it if the query changes with every key.
+    pub fn set_next(&mut self, query: Q) {
+        self.query = Some(query);
         self.is_stale = true;
     }
 

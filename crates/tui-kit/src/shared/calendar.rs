@@ -5,22 +5,21 @@ use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
 use lectern_cli::courses::calendar;
-use lectern_cli::courses::calendar::{DateFilterArgs, kind};
-use lectern_client::WatchItem;
+use lectern_cli::courses::calendar::{DateFilterArgs, Dates, kind};
 use lectern_proto::v1;
-use lectern_session::{Session, pages};
+use lectern_session::{Change, Result, Session};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use super::{SharedScreens, check_auth};
-use crate::action::{Action, BACK, Group, LIST, OPEN, REFRESH, Scope};
-use crate::program::{Program, Reply, concerns};
-use crate::remote::{Failure, RequestId};
+use super::SharedScreens;
+use crate::action::{Action, BACK, Group, LIST, OPEN, Scope};
+use crate::operation::{Job, LiveData, Ticket};
+use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen, Tone};
 use crate::widgets::line::LineInput;
-use crate::widgets::list::List;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part};
 use crate::{files, text};
@@ -51,57 +50,36 @@ const DEFAULT_FILE_NAME: &str = "lectern.ics";
 /// Deadlines closer than this are highlighted as urgent.
 const SOON_MS: i64 = 24 * 3_600_000;
 
-/// The effects of the calendar screen.
+/// Writes the dates to an `.ics` file, and returns their number.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Effect {
-    /// Load the upcoming dates.
-    Dates {
-        /// Whether to include opening and closing dates.
-        all: bool,
-    },
-    /// Export the dates to an `.ics` file.
-    Export {
-        /// The file to write.
-        path: PathBuf,
-        /// Whether to include opening and closing dates.
-        all: bool,
-    },
+pub struct Export {
+    /// The file to write.
+    pub path: PathBuf,
+    /// Whether to include opening and closing dates.
+    pub all: bool,
 }
 
-/// The results of the calendar effects.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Message {
-    /// Dates, soonest first.
-    Dates(Result<Vec<v1::CalendarDate>, Failure>),
-    /// The path of the file, and the number of dates in it.
-    Exported(Result<(PathBuf, usize), Failure>),
+impl Change for Export {
+    type Output = usize;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        let (file, dates) = calendar::fetch_ics(&DateFilterArgs { course: None, all: self.all }, session).await?;
+        calendar::write(&self.path, &file, false)?;
+        Ok(dates)
+    }
 }
 
-/// Performs a calendar effect and sends the result to `reply`.
-pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
-    let message = match effect {
-        Effect::Dates { all } => {
-            let request = |page_token| v1::ListDatesRequest { all_kinds: all, page_token, ..Default::default() };
-            Message::Dates(check_auth(pages::all(session, request).await, reply).await)
-        }
-        Effect::Export { path, all } => Message::Exported(check_auth(export(session, path, all).await, reply).await),
-    };
-    reply.send(P::message(super::Message::Calendar(message))).await;
-}
-
-async fn export(session: &Session, path: PathBuf, all: bool) -> lectern_session::Result<(PathBuf, usize)> {
-    let (file, dates) = calendar::fetch_ics(&DateFilterArgs { course: None, all }, session).await?;
-    calendar::write(&path, &file, false)?;
-    Ok((path, dates))
+fn dates(all: bool) -> Dates {
+    Dates(DateFilterArgs { course: None, all })
 }
 
 /// The screen that lists upcoming dates in all of the user's courses.
 pub struct CalendarScreen<P> {
-    list: List<v1::CalendarDate>,
+    list: LiveTable<Dates, v1::CalendarDate>,
     all_dates: bool,
     /// The input for the export path, while the user is typing it.
     path: Option<LineInput>,
-    export_request: Option<RequestId>,
+    export: Ticket<()>,
     program: PhantomData<fn() -> P>,
 }
 
@@ -110,24 +88,24 @@ impl<P> Default for CalendarScreen<P> {
         let key = |date: &v1::CalendarDate| format!("{} {}", date.assignment_id, date.kind);
         let table = Table::new(columns(), key, "No upcoming dates.");
         Self {
-            list: List::new(table, "your calendar"),
+            list: LiveTable::new(dates(false), table, "your calendar"),
             all_dates: false,
             path: None,
-            export_request: None,
+            export: Ticket::default(),
             program: PhantomData,
         }
     }
 }
 
 impl<P: SharedScreens> CalendarScreen<P> {
-    fn load(&mut self, cx: &mut Cx<'_, P>) {
-        self.list.ask(cx, P::effect(super::Effect::Calendar(Effect::Dates { all: self.all_dates })));
-    }
-
     fn export(&mut self, path: &str, cx: &mut Cx<'_, P>) {
         let path = if path.is_empty() { DEFAULT_FILE_NAME } else { path };
-        let effect = Effect::Export { path: files::expand_tilde(Path::new(path)), all: self.all_dates };
-        self.export_request = Some(cx.request_shared(super::Effect::Calendar(effect)));
+        let path = files::expand_tilde(Path::new(path));
+        let job = Job::change(Export { path: path.clone(), all: self.all_dates }, move |dates, cx| {
+            let dates = text::count(dates as u64, "date");
+            cx.toast(Tone::Good, format!("{dates} in {}; import it into your calendar.", path.display()));
+        });
+        self.export = cx.start(job.failing("No file was written"));
     }
 }
 
@@ -142,18 +120,18 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         match *action {
-            EXPORT if self.export_request.is_some() => Some("The file is being written.".into()),
+            EXPORT if self.export.is_running() => Some("The file is being written.".into()),
             OPEN if self.list.selected().is_none() => Some("No date is selected.".into()),
             _ => None,
         }
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        vec![&mut self.list]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
+        self.list.live().reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
@@ -166,10 +144,9 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
             }
             ALL_DATES => {
                 self.all_dates = !self.all_dates;
-                self.load(cx);
+                self.list.live().set(dates(self.all_dates));
             }
             EXPORT => self.path = Some(LineInput::new(DEFAULT_FILE_NAME)),
-            REFRESH => self.load(cx),
             _ => return self.list.act(action),
         }
         true
@@ -199,35 +176,6 @@ impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
             (Outcome::Left, Some(_)) => self.path = None,
             (Outcome::Chosen, None) => self.try_act(&OPEN, cx),
             _ => {}
-        }
-    }
-
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        match P::into_shared(message) {
-            Some(super::Message::Calendar(Message::Dates(result))) => {
-                self.list.finish(request, result);
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Some(super::Message::Calendar(Message::Exported(result))) if self.export_request == Some(request) => {
-                self.export_request = None;
-                match result {
-                    Ok((path, dates)) => {
-                        let dates = text::count(dates as u64, "date");
-                        cx.toast(Tone::Good, format!("{dates} in {}; import it into your calendar.", path.display()));
-                    }
-                    Err(failure) => cx.toast(Tone::Bad, format!("No file was written: {}", failure.sentence())),
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
-        use v1::EventKind::{Assignment, Course, Enrollment, Grading, Submission};
-        if concerns(change, None, &[Assignment, Course, Enrollment, Grading, Submission]) {
-            self.load(cx);
         }
     }
 

@@ -1,8 +1,9 @@
 //! Screens that several programs use, such as sign-in, materials, threads and announcements. A program implements
-//! [`SharedScreens`] to wrap these screens' effects and messages in the program's own types.
+//! [`SharedScreens`] to run their [operations](crate::operation), and to wrap their effects and messages in its own
+//! types. The effects are the account's forms, downloads, the tutor's stream, and texts that are kept as drafts.
 //!
 //! If a call fails because the session has ended, the sign-in screen opens on top of the current screen. For this to
-//! work, make calls with [`call`], [`call_with_key`] or `list_all`, and pass the model's messages to [`received`].
+//! work in an effect, make calls with [`call`] or [`call_with_key`], and pass the model's messages to [`received`].
 
 pub mod account;
 pub mod calendar;
@@ -18,8 +19,9 @@ pub use follow::ChangeWatcher;
 
 use lectern_client::{Call, ClientError};
 use lectern_proto::v1;
-use lectern_session::{Session, pages};
+use lectern_session::{Change, Session, pages};
 
+use crate::operation::Job;
 use crate::placeholders;
 use crate::program::{Incoming, Program, Reply};
 use crate::remote::{Failure, RequestId};
@@ -69,16 +71,10 @@ pub trait SharedScreens: Program {
 pub enum Effect {
     /// Connecting, signing in and out.
     Account(account::Effect),
-    /// Listing, reading and saving materials.
+    /// Saving files.
     Material(material::Effect),
     /// Threads and announcements.
     Discussion(discussion::Effect),
-    /// The calendar.
-    Calendar(calendar::Effect),
-    /// Search.
-    Search(search::Effect),
-    /// Notifications.
-    Notifications(notifications::Effect),
 }
 
 /// The results of the shared screens' effects.
@@ -91,23 +87,14 @@ pub enum Message {
     Material(material::Message),
     /// The result of a thread or announcement effect.
     Discussion(discussion::Message),
-    /// The result of a calendar effect.
-    Calendar(calendar::Message),
-    /// The result of a search effect.
-    Search(search::Message),
-    /// The result of a notification effect.
-    Notifications(notifications::Message),
 }
 
 /// Returns true if the effect is a write, which must keep running after its screen closes.
 pub fn is_change(effect: &Effect) -> bool {
     match effect {
         Effect::Account(effect) => account::is_change(effect),
-        Effect::Material(effect) => material::is_change(effect),
+        Effect::Material(material::Effect::Save { .. }) => true,
         Effect::Discussion(effect) => discussion::is_change(effect),
-        Effect::Calendar(effect) => matches!(effect, calendar::Effect::Export { .. }),
-        Effect::Search(_) => false,
-        Effect::Notifications(effect) => *effect != notifications::Effect::List,
     }
 }
 
@@ -117,9 +104,6 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
         Effect::Account(effect) => account::perform(session, effect, reply).await,
         Effect::Material(effect) => material::perform(session, effect, reply).await,
         Effect::Discussion(effect) => discussion::perform(session, effect, reply).await,
-        Effect::Calendar(effect) => calendar::perform(session, effect, reply).await,
-        Effect::Search(effect) => search::perform(session, effect, reply).await,
-        Effect::Notifications(effect) => notifications::perform(session, effect, reply).await,
     }
 }
 
@@ -145,13 +129,11 @@ fn failed_write(message: &Message) -> Option<(&'static str, &Failure)> {
         Message::Discussion(discussion::Message::Changed(Err(failure))) => ("Your text was not sent", failure),
         Message::Account(account::Message::PasswordChanged(Err(failure))) => ("Your password was not changed", failure),
         Message::Account(account::Message::TimeZoneChosen(Err(failure))) => ("Your time zone was not changed", failure),
-        Message::Account(account::Message::Revoked(Err(failure))) => ("The token was not revoked", failure),
         Message::Account(account::Message::Joined(Err(failure))) => ("You did not join the course", failure),
         Message::Account(account::Message::InvitationAnswered(Err(failure))) => {
             ("The invitation was not answered", failure)
         }
         Message::Material(material::Message::Saved(Err(failure))) => ("The file was not saved", failure),
-        Message::Calendar(calendar::Message::Exported(Err(failure))) => ("The calendar was not written", failure),
         _ => return None,
     })
 }
@@ -204,8 +186,26 @@ impl<P: SharedScreens> Cx<'_, P> {
         self.request(P::effect(effect))
     }
 
+    /// Makes a change whose failure the user needn't hear of, such as marking something as read.
+    pub fn try_quietly(&mut self, change: impl Change) {
+        self.start_for_model(Job::save(BestEffort(change)));
+    }
+
     /// Starts a thread or announcement effect whose messages go to this screen.
     pub(crate) fn request_discussion(&mut self, effect: discussion::Effect) -> RequestId {
         self.request_shared(Effect::Discussion(effect))
+    }
+}
+
+/// A change whose failure is ignored.
+#[derive(Clone, Debug, PartialEq)]
+pub struct BestEffort<C>(pub C);
+
+impl<C: Change> Change for BestEffort<C> {
+    type Output = ();
+
+    async fn apply(self, session: &Session) -> Result<(), ClientError> {
+        drop(self.0.apply(session).await);
+        Ok(())
     }
 }

@@ -1,21 +1,20 @@
 //! The screen that lists notifications and marks them as read.
 
 use lectern_cli::messages::notification;
-use lectern_cli::messages::notification::summarize;
-use lectern_proto::v1::{self, Notification, NotificationKind};
-use lectern_session::{Session, pages};
+use lectern_cli::messages::notification::{MarkAllRead, Notifications, summarize};
+use lectern_proto::v1;
+use lectern_proto::v1::{Notification, NotificationKind};
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use super::discussion::{self, ThreadScreen};
-use super::{SharedScreens, call, check_auth, search};
+use super::discussion::ThreadScreen;
+use super::{SharedScreens, discussion, material};
 use crate::action::{Action, Group, LIST, OPEN, Scope};
-use crate::listing::Listing;
-use crate::program::Reply;
-use crate::remote::{Failure, RequestId};
+use crate::list_screen::{Listing, Rows};
+use crate::operation::Job;
 use crate::render_context::RenderContext;
-use crate::screen::{Cx, Tone};
-use crate::widgets::list::List;
+use crate::screen::Cx;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 
 /// Open the notifications.
@@ -40,48 +39,7 @@ pub const SCOPE: Scope = Scope { name: "news", title: "Notifications", groups: &
 /// The maximum number of notifications to load, newest first.
 const MAX_NOTIFICATIONS: usize = 500;
 
-/// The effects of the notifications screen.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Effect {
-    /// Load the notifications.
-    List,
-    /// Mark one notification as read.
-    Read {
-        /// The course's slug. Without the slug, the cluster would have to look for the notification in all of the
-        /// caller's courses.
-        course: String,
-        /// The notification's id.
-        id: String,
-    },
-    /// Mark everything as read.
-    ReadAll,
-}
-
-/// The results of the notification effects.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Message {
-    /// The notifications, newest first.
-    Listed(Result<Vec<Notification>, Failure>),
-    /// The result of marking notifications as read.
-    Marked(Result<(), Failure>),
-}
-
-/// Performs a notification effect and sends the result to `reply`.
-pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
-    let message = match effect {
-        Effect::List => {
-            let request = |page_token| v1::ListNotificationsRequest { page_token, ..Default::default() };
-            Message::Listed(check_auth(pages::at_most(session, MAX_NOTIFICATIONS, request).await, reply).await)
-        }
-        Effect::Read { course, id } => {
-            let request = v1::MarkReadRequest { course, notification_ids: vec![id], ..Default::default() };
-            Message::Marked(call(session, request, reply).await.map(|_| ()))
-        }
-        Effect::ReadAll => Message::Marked(check_auth(notification::mark_all_read(session).await, reply).await),
-    };
-    reply.send(P::message(super::Message::Notifications(message))).await;
-}
-
+const NOT_MARKED: &str = "Not marked as read";
 /// Shown when the list is empty.
 const NO_NOTIFICATIONS: &str = "No notifications yet.";
 /// Shown when there are no unread notifications.
@@ -103,16 +61,9 @@ impl NotificationList {
                 return cx.push(ThreadScreen::new(thread, None, P::ROLE));
             }
             NotificationKind::Announcement => {
-                cx.request_discussion(discussion::Effect::Announcement {
-                    course,
-                    id: notification.announcement_id.clone(),
-                });
-                return;
+                return discussion::open_announcement(&course, &notification.announcement_id, cx);
             }
-            NotificationKind::Material => {
-                let effect = search::Effect::Material { course, id: notification.material_slug.clone(), page: 1 };
-                cx.request_shared(super::Effect::Search(effect));
-            }
+            NotificationKind::Material => material::open(&course, &notification.material_slug, 1, cx),
             // A deletion notice has nothing to open.
             NotificationKind::Deletion => {}
             NotificationKind::TimeRequested => P::open_time_requests(cx, &course, &notification.assignment_slug),
@@ -125,12 +76,12 @@ impl NotificationList {
     /// Marks a notification as read. The list reloads once the server confirms it.
     fn mark_read<P: SharedScreens>(notification: &Notification, cx: &mut Cx<'_, P>) {
         if notification.unread {
-            let (course, id) = (notification.course_slug.clone(), notification.id.clone());
-            cx.request_shared(super::Effect::Notifications(Effect::Read { course, id }));
+            let request = notification::mark_read(&notification.course_slug, vec![notification.id.clone()]);
+            cx.start(Job::save(request).failing(NOT_MARKED));
         }
     }
 
-    fn toggle_unread_only(&mut self, rows: &mut List<Notification>) {
+    fn toggle_unread_only(&mut self, rows: &mut LiveTable<Notifications, Notification>) {
         self.unread_only = !self.unread_only;
         let only = self.unread_only;
         rows.keep_only(move |it| !only || it.unread, if only { NO_UNREAD } else { NO_NOTIFICATIONS });
@@ -139,19 +90,8 @@ impl NotificationList {
 
 impl<P: SharedScreens> Listing<P> for NotificationList {
     type Row = Notification;
-    type Value = Vec<Notification>;
+    type Query = Notifications;
 
-    const EVENTS: &'static [v1::EventKind] = &[
-        v1::EventKind::Announcement,
-        v1::EventKind::Assignment,
-        v1::EventKind::ExtensionRequest,
-        v1::EventKind::Grade,
-        v1::EventKind::Grading,
-        v1::EventKind::Material,
-        v1::EventKind::Module,
-        v1::EventKind::ReadState,
-        v1::EventKind::Thread,
-    ];
     const ROW_ACTIONS: &'static [Action] = &[OPEN, READ];
     const NO_SELECTION_MESSAGE: &'static str = "No notification is selected.";
 
@@ -159,16 +99,20 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
         &SCOPE
     }
 
-    fn list(&self) -> List<Notification> {
+    fn list(&self) -> Rows<P, Self> {
         let table = Table::new(columns(), |it: &Notification| it.id.clone(), NO_NOTIFICATIONS);
-        List::new(table.row_style(row_style), "the notifications")
+        LiveTable::new(
+            Notifications { unread_only: false, limit: MAX_NOTIFICATIONS },
+            table.row_style(row_style),
+            "the notifications",
+        )
     }
 
     fn title(&self) -> String {
         "notifications".into()
     }
 
-    fn heading(&self, rows: &List<Notification>) -> String {
+    fn heading(&self, rows: &Rows<P, Self>) -> String {
         let title = if self.unread_only { "Unread notifications" } else { "Notifications" };
         let all = rows.value().map(Vec::as_slice).unwrap_or_default();
         // Count as the home screen does: each new message of a thread is one.
@@ -182,33 +126,7 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
         }
     }
 
-    fn read(&self) -> P::Effect {
-        P::effect(super::Effect::Notifications(Effect::List))
-    }
-
-    fn received(
-        &mut self,
-        _request: RequestId,
-        message: P::Message,
-        rows: &mut List<Notification>,
-        cx: &mut Cx<'_, P>,
-    ) -> Option<Result<Vec<Notification>, Failure>> {
-        match P::into_shared(message)? {
-            super::Message::Notifications(Message::Listed(result)) => return Some(result),
-            super::Message::Notifications(Message::Marked(Ok(()))) => rows.ask(cx, <Self as Listing<P>>::read(self)),
-            super::Message::Notifications(Message::Marked(Err(failure))) => {
-                cx.toast(Tone::Bad, format!("Not marked as read: {}", failure.sentence()));
-            }
-            super::Message::Discussion(discussion::Message::Announcement(found)) => {
-                discussion::open_announcement(found, cx);
-            }
-            super::Message::Search(search::Message::Material(found)) => search::open_material(found, cx),
-            _ => {}
-        }
-        None
-    }
-
-    fn disabled(&self, action: &Action, rows: &List<Notification>) -> Option<String> {
+    fn disabled(&self, action: &Action, rows: &Rows<P, Self>) -> Option<String> {
         let unread = |all: &Vec<Notification>| all.iter().any(|it| it.unread);
         match *action {
             READ if rows.selected().is_some_and(|it| !it.unread) => Some("Already read.".into()),
@@ -217,11 +135,11 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
         }
     }
 
-    fn act(&mut self, action: &Action, rows: &mut List<Notification>, cx: &mut Cx<'_, P>) -> bool {
+    fn act(&mut self, action: &Action, rows: &mut Rows<P, Self>, cx: &mut Cx<'_, P>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(it)) => Self::open(it, cx),
             (READ, Some(it)) => Self::mark_read(it, cx),
-            (ALL_READ, _) => drop(cx.request_shared(super::Effect::Notifications(Effect::ReadAll))),
+            (ALL_READ, _) => drop(cx.start(Job::save(MarkAllRead).failing(NOT_MARKED))),
             (UNREAD_ONLY, _) => self.toggle_unread_only(rows),
             _ => return false,
         }

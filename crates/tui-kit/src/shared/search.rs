@@ -3,23 +3,22 @@
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
-use lectern_cli::courses::search::{kind, location};
-use lectern_proto::v1::{self, SearchKind};
-use lectern_session::Session;
+use lectern_cli::courses::search::{Search, kind, location};
+use lectern_proto::v1;
+use lectern_proto::v1::SearchKind;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::discussion::{self, ThreadScreen};
-use super::material::ReaderScreen;
-use super::{SharedScreens, call};
+use super::discussion::ThreadScreen;
+use super::{SharedScreens, discussion, material};
 use crate::action::{Action, BACK, DOWN, Group, OPEN, REFRESH, Scope, TOP, UP};
-use crate::program::{Program, Reply};
-use crate::remote::{Failure, RequestId};
+use crate::operation::{Live, LiveData};
+use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Cx, Screen, Tone};
+use crate::screen::{Cx, Screen};
 use crate::text;
 use crate::widgets::line::LineInput;
-use crate::widgets::list::List;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part as _};
 
@@ -55,83 +54,12 @@ const MAX_TITLE_WIDTH: usize = 24;
 /// The maximum number of hits to request.
 const MAX_HITS: u32 = 40;
 
-/// The effects of the search screen.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Effect {
-    /// Run a search.
-    Find {
-        /// The query, as the user typed it.
-        query: String,
-        /// The slug of the course to search, or empty for all courses.
-        course: String,
-    },
-    /// Load a material in order to open it at a page.
-    Material {
-        /// The course's slug.
-        course: String,
-        /// The material's id or slug.
-        id: String,
-        /// The page to open.
-        page: u32,
-    },
-}
-
-/// The results of the search effects.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Message {
-    /// Hits, best first.
-    Found(Result<v1::SearchResponse, Failure>),
-    /// A material to be opened.
-    Material(Result<Box<MaterialAtPage>, Failure>),
-}
-
-/// A material and the page at which to open it.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct MaterialAtPage {
-    /// The course's slug.
-    pub course: String,
-    /// The material.
-    pub material: v1::Material,
-    /// The page to open.
-    pub page: u32,
-}
-
-/// Performs a search effect and sends the result to `reply`.
-pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
-    let message =
-        match effect {
-            Effect::Find { query, course } => {
-                let request = v1::SearchRequest { query, course, limit: MAX_HITS, ..Default::default() };
-                Message::Found(call(session, request, reply).await)
-            }
-            Effect::Material { course, id, page } => {
-                let request = v1::GetMaterialRequest { course: course.clone(), material: id };
-                let found = call(session, request, reply).await;
-                Message::Material(found.map(|found| {
-                    Box::new(MaterialAtPage { course, material: found.material.unwrap_or_default(), page })
-                }))
-            }
-        };
-    reply.send(P::message(super::Message::Search(message))).await;
-}
-
-/// Opens a loaded material in the reader, or shows the error if loading failed.
-pub(super) fn open_material<P: SharedScreens>(found: Result<Box<MaterialAtPage>, Failure>, cx: &mut Cx<'_, P>) {
-    match found {
-        Ok(opened) => {
-            let MaterialAtPage { course, material, page } = *opened;
-            cx.push(ReaderScreen::at_page(&course, material, page));
-        }
-        Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-    }
-}
-
 /// The search screen: a query input with the results below it.
 pub struct SearchScreen<P> {
     /// The slug of the course to search, or empty for all courses.
     course: String,
     query_input: LineInput,
-    list: List<v1::SearchHit, v1::SearchResponse>,
+    list: LiveTable<Search, v1::SearchHit>,
     /// Whether the query has changed. If so, the next results reset the selection to the best hit.
     is_new_query: bool,
     program: PhantomData<fn() -> P>,
@@ -142,10 +70,15 @@ impl<P> SearchScreen<P> {
     pub fn new(course: &str) -> Self {
         let key = |hit: &v1::SearchHit| format!("{} {} {}", kind(hit), location(hit), hit.id);
         let table = Table::new(columns(), key, "No results.");
+        let mut list = LiveTable::with_rows(find(course, ""), table, "the results", |found: &v1::SearchResponse| {
+            found.hits.clone()
+        });
+        // Nothing is searched until the user types.
+        *list.live() = Live::default();
         Self {
             course: course.to_owned(),
             query_input: LineInput::default(),
-            list: List::with_rows(table, "the results", |found: &v1::SearchResponse| found.hits.clone()),
+            list,
             is_new_query: false,
             program: PhantomData,
         }
@@ -153,28 +86,23 @@ impl<P> SearchScreen<P> {
 }
 
 impl<P: SharedScreens> SearchScreen<P> {
-    fn search(&mut self, cx: &mut Cx<'_, P>) {
+    fn search(&mut self) {
         self.is_new_query = true;
-        let query = self.query_input.text().to_owned();
-        if query.trim().is_empty() {
+        if self.query_input.text().trim().is_empty() {
+            // Also discard results that arrive late. They would be hidden, but Enter could still open them.
+            *self.list.live() = Live::default();
             self.list.set_cached(Some(v1::SearchResponse::default()));
-            return;
+        } else {
+            self.list.live().set_next(find(&self.course, self.query_input.text()));
         }
-        let effect = Effect::Find { query, course: self.course.clone() };
-        self.list.ask(cx, P::effect(super::Effect::Search(effect)));
     }
 
     fn open(&self, cx: &mut Cx<'_, P>) {
         let Some(hit) = self.list.selected() else { return };
         let course = hit.course_slug.clone();
         match hit.kind() {
-            SearchKind::Material => {
-                let effect = Effect::Material { course, id: hit.id.clone(), page: hit.page.max(1) };
-                cx.request_shared(super::Effect::Search(effect));
-            }
-            SearchKind::Announcement => {
-                cx.request_discussion(discussion::Effect::Announcement { course, id: hit.id.clone() });
-            }
+            SearchKind::Material => material::open(&course, &hit.id, hit.page.max(1), cx),
+            SearchKind::Announcement => discussion::open_announcement(&course, &hit.id, cx),
             SearchKind::Assignment => P::open_assignment(cx, &course, &hit.slug),
             SearchKind::Thread => {
                 let thread = v1::Thread {
@@ -204,17 +132,19 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         no_selection.then(|| "No result is selected.".into())
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        vec![&mut self.list]
+    }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         match *action {
             NEXT_HIT => return self.list.act(&DOWN),
             PREVIOUS_HIT => return self.list.act(&UP),
             OPEN_HIT | OPEN => self.open(cx),
-            REFRESH => self.search(cx),
+            REFRESH => self.search(),
             BACK if !self.query_input.text().is_empty() => {
                 self.query_input.set("");
-                self.search(cx);
+                self.search();
             }
             _ => return false,
         }
@@ -231,15 +161,15 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
             KeyCode::PageUp => drop(self.list.act(&crate::action::PAGE_UP)),
             _ => match self.query_input.key(key) {
                 Outcome::Chosen => self.open(cx),
-                Outcome::Changed => self.search(cx),
+                Outcome::Changed => self.search(),
                 _ => {}
             },
         }
     }
 
-    fn paste(&mut self, pasted: &str, cx: &mut Cx<'_, P>) {
+    fn paste(&mut self, pasted: &str, _cx: &mut Cx<'_, P>) {
         self.query_input.paste(pasted);
-        self.search(cx);
+        self.search();
     }
 
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
@@ -248,26 +178,9 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         }
     }
 
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let message = match P::into_shared(message) {
-            Some(super::Message::Search(message)) => message,
-            Some(super::Message::Discussion(discussion::Message::Announcement(found))) => {
-                return discussion::open_announcement(found, cx);
-            }
-            _ => return,
-        };
-        match message {
-            Message::Found(result) => {
-                self.list.finish(request, result);
-                // If the user has cleared the query, discard results that arrive late. They would be hidden, but Enter
-                // could still open them.
-                if self.list.is_stale() || self.query_input.text().trim().is_empty() {
-                    self.search(cx);
-                } else if std::mem::take(&mut self.is_new_query) {
-                    self.list.act(&TOP);
-                }
-            }
-            Message::Material(found) => open_material(found, cx),
+    fn answered(&mut self, _cx: &mut Cx<'_, P>) {
+        if !self.list.live().remote().is_loading() && std::mem::take(&mut self.is_new_query) {
+            self.list.act(&TOP);
         }
     }
 
@@ -293,6 +206,10 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
         }
         canvas.cursor = cursor;
     }
+}
+
+fn find(course: &str, words: &str) -> Search {
+    Search(v1::SearchRequest { query: words.into(), course: course.into(), limit: MAX_HITS, ..Default::default() })
 }
 
 fn columns() -> Vec<Column<v1::SearchHit>> {

@@ -149,6 +149,11 @@ macro_rules! reads {
 
 reads! {
     env, session, reply;
+    /// A course's modules and materials.
+    Library(course: String) => shared::material::Library {
+        let materials = lectern_cli::courses::material::Materials::of(&course);
+        check_auth(lectern_session::Query::run(&materials, session).await, reply).await?
+    }
     /// The signed-in user.
     Me => v1::WhoAmIResponse {
         call(session, v1::WhoAmIRequest {}, reply).await?

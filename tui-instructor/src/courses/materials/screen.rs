@@ -90,12 +90,12 @@ impl Listing for Materials {
     }
 
     fn read(&self) -> Effect {
-        Effect::Shared(shared::Effect::Material(material::Effect::List { course: self.course.clone() }))
+        Effect::Read(crate::app::effects::Read::Library(self.course.clone()))
     }
 
     fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         match message {
-            Message::Shared(shared::Message::Material(material::Message::Listed(library))) => Some(library),
+            Message::Library(library) => Some(library),
             _ => None,
         }
     }

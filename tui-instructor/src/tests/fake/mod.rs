@@ -9,13 +9,13 @@ pub mod dates;
 pub mod formulas;
 pub mod quizzes;
 pub mod rubrics;
+pub mod shared;
 pub mod teams;
 
 use lectern_client::WatchItem;
 use lectern_extract::Notebook;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
 use crate::app::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
 use crate::app::model::{AssignmentRef, WorkRef};
@@ -82,7 +82,8 @@ pub struct Fake {
 pub type Call<'a> = lectern_tui_kit::testkit::FakeCall<'a, crate::app::Instructor>;
 
 /// Each feature's tests answer that feature's operations.
-const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] = &[shared_queries, crate::people::join_codes::tests::answer];
+const FEATURES: &[fn(&mut Call<'_>, &mut Fake)] =
+    &[shared_queries, shared::answer, crate::people::join_codes::tests::answer];
 
 fn shared_queries(call: &mut Call<'_>, fake: &mut Fake) {
     call.change(|file: &crate::ui::private_files::SaveFile| file.path.clone());
@@ -181,7 +182,7 @@ impl Fake {
             Effect::WriteFile { path, .. } => vec![Message::Written(Ok(path.clone()))],
             Effect::Pause | Effect::Cooldown | Effect::Poll => vec![Message::Paused],
             Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => Vec::new(),
-            Effect::Shared(effect) => vec![Message::Shared(shared_answer(effect, busy))],
+            Effect::Shared(effect) => vec![Message::Shared(shared::message(effect))],
         }
     }
 
@@ -262,6 +263,7 @@ impl Fake {
             }
             Read::Overrides(_) => Message::Overrides(Ok(if busy { dates::overrides() } else { Vec::new() })),
             Read::Requests(_) => Message::Requests(Ok(if busy { late_work_requests() } else { Vec::new() })),
+            Read::Library(_) => Message::Library(Ok(self.if_busy(library))),
             Read::Audit(_) => Message::Audit(Ok(if busy { audit() } else { Vec::new() })),
             Read::Accesses(_) => Message::Accesses(Ok(if busy { data::accesses() } else { Vec::new() })),
             Read::Items(..) => Message::Items(Ok(if busy { quizzes::items() } else { Vec::new() })),
@@ -584,98 +586,6 @@ fn links() -> Vec<v1::AccountLink> {
     vec![link("ada", "a.lovelace", v1::LinkState::Active), link("blaise", "otto", v1::LinkState::Blocked)]
 }
 
-fn shared_answer(effect: &shared::Effect, busy: bool) -> shared::Message {
-    match effect {
-        shared::Effect::Discussion(effect) => shared::Message::Discussion(threads_answer(effect, busy)),
-        shared::Effect::Material(material::Effect::List { .. }) => {
-            let library = if busy { library() } else { material::Library::default() };
-            shared::Message::Material(material::Message::Listed(Ok(library)))
-        }
-        shared::Effect::Material(_) => shared::Message::Material(material::Message::Saved(Ok("/tmp/notes.pdf".into()))),
-        shared::Effect::Account(effect) => shared::Message::Account(match effect {
-            account::Effect::Tokens => account::Message::Tokens(Ok(if busy { tokens() } else { Vec::new() })),
-            account::Effect::RevokeToken { .. } => account::Message::Revoked(Ok(())),
-            account::Effect::AnswerInvitation { .. } => {
-                account::Message::InvitationAnswered(Ok(v1::EnrollmentState::Active))
-            }
-            _ => account::Message::SignOutFinished(Ok(())),
-        }),
-        shared::Effect::Notifications(notifications::Effect::List) => {
-            shared::Message::Notifications(notifications::Message::Listed(Ok(if busy {
-                dates::notifications()
-            } else {
-                Vec::new()
-            })))
-        }
-        shared::Effect::Notifications(_) => shared::Message::Notifications(notifications::Message::Marked(Ok(()))),
-        shared::Effect::Search(effect) => shared::Message::Search(match effect {
-            search::Effect::Find { .. } => {
-                search::Message::Found(Ok(if busy { dates::search_results() } else { v1::SearchResponse::default() }))
-            }
-            search::Effect::Material { .. } => search::Message::Material(Ok(Box::default())),
-        }),
-        shared::Effect::Calendar(effect) => shared::Message::Calendar(match effect {
-            calendar::Effect::Dates { .. } => {
-                calendar::Message::Dates(Ok(if busy { dates::calendar() } else { Vec::new() }))
-            }
-            calendar::Effect::Export { path, .. } => calendar::Message::Exported(Ok((path.clone(), 2))),
-        }),
-    }
-}
-
-fn threads_answer(effect: &discussion::Effect, busy: bool) -> discussion::Message {
-    let question = v1::ThreadMessage {
-        number: 1,
-        author: Some(person(0)),
-        body: "The sheet says Tuesday. Is 23:59:30 late?".into(),
-        created_at_ms: NOW - 3 * HOUR,
-        unread: true,
-        ..Default::default()
-    };
-    match effect {
-        discussion::Effect::Threads { .. } => {
-            discussion::Message::Threads(Ok(if busy { vec![thread()] } else { Vec::new() }))
-        }
-        discussion::Effect::Thread { .. } => {
-            discussion::Message::Thread(Ok(discussion::Conversation { thread: thread(), messages: vec![question] }))
-        }
-        discussion::Effect::Announcements { .. } => {
-            discussion::Message::Announcements(Ok(if busy { vec![announcement()] } else { Vec::new() }))
-        }
-        discussion::Effect::Sections { .. } => discussion::Message::Sections(Ok(vec!["Section A".into()])),
-        discussion::Effect::Announcement { .. } => discussion::Message::Announcement(Ok(announcement())),
-        discussion::Effect::Cited { .. } => discussion::Message::Cited(Ok((v1::Material::default(), 1))),
-        discussion::Effect::AskTutor { .. } => unreachable!("the staff do not ask the tutor"),
-        discussion::Effect::LoadDraft { .. }
-        | discussion::Effect::SaveDraft { .. }
-        | discussion::Effect::DeleteDraft { .. } => discussion::Message::DraftLoaded(None),
-        discussion::Effect::MarkRead(_) => discussion::Message::Marked(Ok(())),
-        discussion::Effect::Change { change, .. } => discussion::Message::Changed(Ok(match change {
-            discussion::Change::AskRegrade(_) => unreachable!("only students request regrades"),
-            discussion::Change::Ask(_)
-            | discussion::Change::SetState(_)
-            | discussion::Change::HandOver(_)
-            | discussion::Change::Hide(_)
-            | discussion::Change::Publish { .. }
-            | discussion::Change::MakePrivate(_) => discussion::ChangeResult::Thread(thread()),
-            discussion::Change::Endorse(_) => discussion::ChangeResult::Endorsed(question),
-            discussion::Change::Reply(request) => discussion::ChangeResult::Message {
-                thread: Box::new(v1::Thread { state: v1::ThreadState::Answered.into(), ..thread() }),
-                message: Box::new(v1::ThreadMessage {
-                    number: 2,
-                    body: request.body.clone(),
-                    from_staff: true,
-                    ..question
-                }),
-            },
-            discussion::Change::Announce(_) | discussion::Change::Edit(_) => {
-                discussion::ChangeResult::Announcement(announcement())
-            }
-            discussion::Change::Delete(_) => discussion::ChangeResult::Deleted,
-        })),
-    }
-}
-
 /// Returns the message that reports an effect's failure.
 fn failure_message(effect: &Effect, failure: &Failure) -> Message {
     let failure = failure.clone();
@@ -693,50 +603,7 @@ fn failure_message(effect: &Effect, failure: &Failure) -> Message {
         Effect::Hold(place) => Message::Holds(place.hw.clone(), Err(failure)),
         Effect::WriteFile { .. } => Message::Written(Err(failure)),
         Effect::Pause | Effect::Cooldown | Effect::Poll => Message::Paused,
-        Effect::Shared(effect) => Message::Shared(shared_failure_message(effect, failure)),
-    }
-}
-
-fn shared_failure_message(effect: &shared::Effect, failure: Failure) -> shared::Message {
-    match effect {
-        shared::Effect::Discussion(effect) => shared::Message::Discussion(match effect {
-            discussion::Effect::Threads { .. } => discussion::Message::Threads(Err(failure)),
-            discussion::Effect::Thread { .. } => discussion::Message::Thread(Err(failure)),
-            discussion::Effect::Announcements { .. } => discussion::Message::Announcements(Err(failure)),
-            discussion::Effect::Sections { .. } => discussion::Message::Sections(Err(failure)),
-            discussion::Effect::Announcement { .. } => discussion::Message::Announcement(Err(failure)),
-            discussion::Effect::Cited { .. } => discussion::Message::Cited(Err(failure)),
-            discussion::Effect::AskTutor { .. } => discussion::Message::Tutor(discussion::TutorUpdate::Failed(failure)),
-            discussion::Effect::LoadDraft { .. }
-            | discussion::Effect::SaveDraft { .. }
-            | discussion::Effect::DeleteDraft { .. } => discussion::Message::DraftLoaded(None),
-            discussion::Effect::MarkRead(_) => discussion::Message::Marked(Err(failure)),
-            discussion::Effect::Change { .. } => discussion::Message::Changed(Err(failure)),
-        }),
-        shared::Effect::Material(material::Effect::List { .. }) => {
-            shared::Message::Material(material::Message::Listed(Err(failure)))
-        }
-        shared::Effect::Material(_) => shared::Message::Material(material::Message::Saved(Err(failure))),
-        shared::Effect::Account(effect) => shared::Message::Account(match effect {
-            account::Effect::Tokens => account::Message::Tokens(Err(failure)),
-            account::Effect::RevokeToken { .. } => account::Message::Revoked(Err(failure)),
-            account::Effect::AnswerInvitation { .. } => account::Message::InvitationAnswered(Err(failure)),
-            _ => account::Message::SignOutFinished(Err(failure)),
-        }),
-        shared::Effect::Notifications(notifications::Effect::List) => {
-            shared::Message::Notifications(notifications::Message::Listed(Err(failure)))
-        }
-        shared::Effect::Notifications(_) => {
-            shared::Message::Notifications(notifications::Message::Marked(Err(failure)))
-        }
-        shared::Effect::Search(effect) => shared::Message::Search(match effect {
-            search::Effect::Find { .. } => search::Message::Found(Err(failure)),
-            search::Effect::Material { .. } => search::Message::Material(Err(failure)),
-        }),
-        shared::Effect::Calendar(effect) => shared::Message::Calendar(match effect {
-            calendar::Effect::Dates { .. } => calendar::Message::Dates(Err(failure)),
-            calendar::Effect::Export { .. } => calendar::Message::Exported(Err(failure)),
-        }),
+        Effect::Shared(effect) => Message::Shared(shared::failure_message(effect, failure)),
     }
 }
 

@@ -146,15 +146,6 @@ pub enum Effect {
     },
     /// Sign out, which invalidates the session's token.
     SignOut,
-    /// Load the signed-in user's tokens.
-    Tokens,
-    /// Revoke a token.
-    RevokeToken {
-        /// Idempotency key.
-        key: String,
-        /// The id of the token to revoke.
-        token_id: String,
-    },
     /// Join a course.
     Join {
         /// The course's join code.
@@ -188,10 +179,6 @@ pub enum Message {
     TimeZoneChosen(Result<String, Failure>),
     /// The result of signing out.
     SignOutFinished(Result<(), Failure>),
-    /// The user's tokens.
-    Tokens(Result<Vec<v1::Token>, Failure>),
-    /// The result of revoking a token.
-    Revoked(Result<(), Failure>),
     /// The result of joining a course.
     Joined(Result<v1::JoinCourseResponse, Failure>),
     /// The result of accepting or declining an invitation.
@@ -276,16 +263,13 @@ pub(crate) fn prompt_sign_in_again<P: SharedScreens>(cx: &mut Cx<'_, P>) {
 /// Returns true if the effect is a write, which must keep running after its screen closes.
 pub fn is_change(effect: &Effect) -> bool {
     match effect {
-        Effect::Connect { .. }
-        | Effect::SignIn { .. }
-        | Effect::BeginInBrowser
-        | Effect::FinishInBrowser { .. }
-        | Effect::Tokens => false,
+        Effect::Connect { .. } | Effect::SignIn { .. } | Effect::BeginInBrowser | Effect::FinishInBrowser { .. } => {
+            false
+        }
         Effect::Activate { .. }
         | Effect::ChangePassword { .. }
         | Effect::ChooseTimeZone { .. }
         | Effect::SignOut
-        | Effect::RevokeToken { .. }
         | Effect::Join { .. }
         | Effect::AnswerInvitation { .. } => true,
     }
@@ -327,14 +311,6 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
             Message::TimeZoneChosen(chosen.map(|user| user.time_zone))
         }
         Effect::SignOut => Message::SignOutFinished(sign_out(session).await.map_err(Failure::from)),
-        Effect::Tokens => {
-            let request = |page_token| v1::ListTokensRequest { page_token, ..Default::default() };
-            Message::Tokens(super::list_all(session, request, reply).await)
-        }
-        Effect::RevokeToken { key, token_id } => {
-            let revoked = super::call_with_key(session, &key, v1::RevokeTokenRequest { token_id }, reply).await;
-            Message::Revoked(revoked.map(|_| ()))
-        }
         Effect::Join { code } => {
             let request = v1::JoinCourseRequest { code: code.expose().into() };
             Message::Joined(super::call(session, request, reply).await)

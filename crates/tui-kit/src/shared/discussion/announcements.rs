@@ -3,25 +3,22 @@
 use std::marker::PhantomData;
 
 use crossterm::event::MouseEvent;
-use lectern_cli::messages::threads::edited_label;
-use lectern_client::WatchItem;
+use lectern_cli::messages::threads::{AnnouncementList, edited_label};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use super::{ANNOUNCEMENT_SCOPE, Effect, Message, Role, STAFF_ANNOUNCEMENT_SCOPE, WriteScreen, labels};
+use super::{ANNOUNCEMENT_SCOPE, AnnouncementDetails, Role, STAFF_ANNOUNCEMENT_SCOPE, WriteScreen, labels};
 use crate::action::{Action, Group, OPEN, Scope};
-use crate::confirmed_change::ConfirmedChange;
-use crate::listing::Listing;
-use crate::live_query::LiveQuery;
-use crate::program::{Program, concerns};
-use crate::remote::{Failure, RequestId};
+use crate::list_screen::{Listing, Rows};
+use crate::operation::{Job, Live, LiveData};
+use crate::program::Program;
 use crate::render_context::{Canvas, RenderContext};
-use crate::screen::{Confirm, Cx, Screen, Tone};
-use crate::shared::{self, SharedScreens};
+use crate::screen::{Confirm, Cx, Screen};
+use crate::shared::SharedScreens;
 use crate::text;
-use crate::widgets::list::List;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::markdown;
 use crate::widgets::preview::Preview;
 use crate::widgets::scroll::Scroll;
@@ -44,12 +41,8 @@ pub const STAFF_ANNOUNCEMENTS: Group =
 /// The staff actions on a single announcement.
 pub const ANNOUNCEMENT: Group = Group { name: "announcement", title: "An announcement", actions: &[EDIT, DELETE] };
 
-/// Asks the user to confirm that the announcement should be deleted.
-fn confirm_deletion<P: SharedScreens>(
-    deletion: &mut ConfirmedChange<super::Change>,
-    announcement: &v1::Announcement,
-    cx: &mut Cx<'_, P>,
-) {
+/// Returns the job that deletes an announcement, once the user has confirmed it.
+fn deletion<P: SharedScreens>(announcement: &v1::Announcement) -> Job<P> {
     let question = Confirm {
         question: format!("Delete the announcement “{}”?", text::clean(&announcement.title)),
         consequence: "It disappears for everybody in the course.".into(),
@@ -57,30 +50,28 @@ fn confirm_deletion<P: SharedScreens>(
     };
     let (course, announcement_id) = (announcement.course_slug.clone(), announcement.announcement_id.clone());
     let request = v1::DeleteAnnouncementRequest { course, announcement_id };
-    deletion.ask(question, super::Change::Delete(request), cx);
+    Job::save(request).confirm(question).saying(DELETED)
 }
 
 /// The announcements of a course.
 pub struct Announcements {
     course: String,
-    course_id: Option<String>,
+
     role: Role,
     scope: &'static Scope,
-    deletion: ConfirmedChange<super::Change>,
 }
 
 impl Announcements {
     /// Creates the list for the course with the slug `course`.
-    pub fn new(course: &str, course_id: Option<String>, role: Role, scope: &'static Scope) -> Self {
-        Self { course: course.to_owned(), course_id, role, scope, deletion: ConfirmedChange::default() }
+    pub fn new(course: &str, role: Role, scope: &'static Scope) -> Self {
+        Self { course: course.to_owned(), role, scope }
     }
 }
 
 impl<P: SharedScreens> Listing<P> for Announcements {
     type Row = v1::Announcement;
-    type Value = Vec<v1::Announcement>;
+    type Query = AnnouncementList;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Announcement, v1::EventKind::ReadState];
     const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No announcement is selected.";
 
@@ -88,61 +79,29 @@ impl<P: SharedScreens> Listing<P> for Announcements {
         self.scope
     }
 
-    fn list(&self) -> List<v1::Announcement> {
+    fn list(&self) -> Rows<P, Self> {
         let key = |it: &v1::Announcement| it.announcement_id.clone();
         let table = Table::new(columns(), key, "No announcements yet.").row_style(row_style);
-        List::new(table, "the announcements")
+        LiveTable::new(AnnouncementList { course: self.course.clone(), limit: usize::MAX }, table, "the announcements")
     }
 
     fn title(&self) -> String {
         "announcements".into()
     }
 
-    fn heading(&self, _rows: &List<v1::Announcement>) -> String {
+    fn heading(&self, _rows: &Rows<P, Self>) -> String {
         "Announcements".into()
     }
 
-    fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
-        self.course_id.as_deref()
-    }
-
-    fn read(&self) -> P::Effect {
-        P::effect(shared::Effect::Discussion(Effect::Announcements { course: self.course.clone() }))
-    }
-
-    fn received(
-        &mut self,
-        request: RequestId,
-        message: P::Message,
-        rows: &mut List<v1::Announcement>,
-        cx: &mut Cx<'_, P>,
-    ) -> Option<Result<Vec<v1::Announcement>, Failure>> {
-        match P::into_shared(message)? {
-            shared::Message::Discussion(Message::Announcements(result)) => return Some(result),
-            shared::Message::Discussion(Message::Changed(result)) => {
-                if self.deletion.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, DELETED);
-                    rows.ask(cx, <Self as Listing<P>>::read(self));
-                }
-            }
-            _ => {}
-        }
-        None
-    }
-
-    fn act(&mut self, action: &Action, rows: &mut List<v1::Announcement>, cx: &mut Cx<'_, P>) -> bool {
+    fn act(&mut self, action: &Action, rows: &mut Rows<P, Self>, cx: &mut Cx<'_, P>) -> bool {
         match (*action, rows.selected()) {
             (ANNOUNCE, _) => cx.push(WriteScreen::announcement(&self.course)),
             (OPEN, Some(it)) => cx.push(AnnouncementScreen::new(it.clone(), self.role)),
             (EDIT, Some(it)) => cx.push(WriteScreen::edit(it)),
-            (DELETE, Some(it)) => confirm_deletion(&mut self.deletion, it, cx),
+            (DELETE, Some(it)) => drop(cx.start(deletion(it))),
             _ => return false,
         }
         true
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
-        self.deletion.confirmed(request, cx);
     }
 
     fn preview(&self, it: &v1::Announcement, _model: &P::Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
@@ -173,29 +132,19 @@ fn row_style(it: &v1::Announcement, ctx: &RenderContext) -> Style {
 /// The screen that shows one announcement. The announcement list has already loaded the full text, so opening this
 /// screen needs no extra request.
 pub struct AnnouncementScreen<P> {
-    announcement: LiveQuery<v1::Announcement>,
+    announcement: Live<AnnouncementDetails>,
     role: Role,
     scroll: Scroll,
-    deletion: ConfirmedChange<super::Change>,
+
     program: PhantomData<fn() -> P>,
 }
 
 impl<P: SharedScreens> AnnouncementScreen<P> {
     /// Creates the screen. It marks the announcement as read when it opens.
     pub fn new(announcement: v1::Announcement, role: Role) -> Self {
-        Self {
-            announcement: LiveQuery::with_value(Some(announcement)),
-            role,
-            scroll: Scroll::default(),
-            deletion: ConfirmedChange::default(),
-            program: PhantomData,
-        }
-    }
-
-    fn load(&mut self, cx: &mut Cx<'_, P>) {
-        let Some(it) = self.announcement.value() else { return };
-        let effect = Effect::Announcement { course: it.course_slug.clone(), id: it.announcement_id.clone() };
-        self.announcement.load(cx, P::effect(shared::Effect::Discussion(effect)));
+        let query =
+            AnnouncementDetails { course: announcement.course_slug.clone(), id: announcement.announcement_id.clone() };
+        Self { announcement: Live::known(query, announcement), role, scroll: Scroll::default(), program: PhantomData }
     }
 }
 
@@ -215,18 +164,18 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
                 announcement_id: it.announcement_id.clone(),
                 ..Default::default()
             };
-            cx.run(P::effect(shared::Effect::Discussion(Effect::MarkRead(request))));
+            cx.try_quietly(request);
         }
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        self.load(cx);
+    fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
+        self.announcement.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         match (*action, self.announcement.value()) {
             (EDIT, Some(announcement)) => cx.push(WriteScreen::edit(announcement)),
-            (DELETE, Some(announcement)) => confirm_deletion(&mut self.deletion, announcement, cx),
+            (DELETE, Some(announcement)) => drop(cx.start(deletion(announcement).closing())),
             _ => return self.scroll.act(action),
         }
         true
@@ -236,32 +185,8 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
         self.scroll.mouse(event);
     }
 
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        match P::into_shared(message) {
-            Some(shared::Message::Discussion(Message::Announcement(result))) => {
-                self.announcement.finish(request, result);
-                if self.announcement.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Some(shared::Message::Discussion(Message::Changed(result))) => {
-                if self.deletion.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, DELETED);
-                    cx.pop();
-                }
-            }
-            _ => {}
-        }
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
-        self.deletion.confirmed(request, cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
-        if concerns(change, None, &[v1::EventKind::Announcement]) {
-            self.load(cx);
-        }
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        vec![&mut self.announcement]
     }
 
     fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -15,24 +15,27 @@ mod write;
 use std::path::Path;
 
 use lectern_cli::messages::published;
-use lectern_client::{ClientError, new_key};
+use lectern_cli::messages::threads::AnnouncementList;
+use lectern_client::{ClientError, Code, new_key};
 use lectern_proto::v1;
-use lectern_session::Session;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Session};
+
+use super::{SharedScreens, check_auth};
+use crate::action::{EDITING, LIST, READER_MOVES, ROWS, Scope};
+use crate::operation::Job;
+use crate::program::Reply;
+use crate::remote::{Failure, RequestId};
+use crate::screen::Cx;
 
 pub use announcements::{ANNOUNCEMENT, AnnouncementScreen, Announcements, STAFF_ANNOUNCEMENTS};
 pub use compose_drafts::Unsent;
+pub use lectern_cli::messages::threads::Conversation;
 pub use moderation::{MODERATION, Moderation};
 pub use thread::{THREAD, ThreadScreen};
 pub use threads::{THREADS, Threads};
 pub use tutor::{PendingAnswer, TutorUpdate};
 pub use write::{WRITE, WriteScreen};
-
-use super::{SharedScreens, call, check_auth, list_all};
-use crate::action::{EDITING, LIST, READER_MOVES, ROWS, Scope};
-use crate::confirmed_change::SendChange;
-use crate::program::Reply;
-use crate::remote::{Failure, RequestId};
-use crate::screen::{Cx, Tone};
 
 /// The scope of [`Threads`] as a standalone screen. A program that shows the list in a tab passes a different scope.
 pub const THREADS_SCOPE: Scope = Scope { name: "threads", title: "Threads", groups: &[&THREADS, &LIST] };
@@ -51,9 +54,6 @@ pub const STAFF_ANNOUNCEMENT_SCOPE: Scope =
 /// The scope of [`WriteScreen`].
 pub const WRITE_SCOPE: Scope = Scope { name: "write", title: "Writing", groups: &[&WRITE, &EDITING] };
 
-/// The number of items to request at once, which is the maximum page size.
-const PAGE_SIZE: u32 = 500;
-
 /// The role of the user who is viewing the threads and announcements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
@@ -66,49 +66,8 @@ pub enum Role {
 /// The effects of the thread and announcement screens.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Load a course's threads.
-    Threads {
-        /// The course's slug.
-        course: String,
-    },
-    /// Load a thread with all its messages.
-    Thread {
-        /// The course's slug.
-        course: String,
-        /// The thread's number.
-        number: u64,
-    },
     /// Ask the tutor to answer the last message of a thread.
     AskTutor(v1::AskRequest),
-    /// Load a material that an answer cites.
-    Cited {
-        /// The course's slug.
-        course: String,
-        /// The material's id.
-        material: String,
-        /// The page to open.
-        page: u32,
-    },
-    /// Load a course's announcements.
-    Announcements {
-        /// The course's slug.
-        course: String,
-    },
-    /// Load the names of the sections that an announcement can be for.
-    Sections {
-        /// The course's slug.
-        course: String,
-    },
-    /// Load one announcement.
-    Announcement {
-        /// The course's slug.
-        course: String,
-        /// The announcement's id.
-        id: String,
-    },
-    /// Mark a thread or announcement as read. This is best effort: if the request is lost, the item is marked the next
-    /// time the user opens it.
-    MarkRead(v1::MarkReadRequest),
     /// Load an unsent draft from this machine.
     LoadDraft {
         /// The author's username.
@@ -167,37 +126,18 @@ pub enum Change {
     HandOver(v1::AskInstructorRequest),
     /// Endorse a tutor's answer, or withdraw the endorsement.
     Endorse(v1::EndorseAnswerRequest),
-    /// Hide or unhide a message.
-    Hide(v1::HideMessageRequest),
-    /// Make a thread private.
-    MakePrivate(v1::MakeThreadPrivateRequest),
     /// Post an announcement.
     Announce(v1::CreateAnnouncementRequest),
     /// Edit an announcement.
     Edit(v1::UpdateAnnouncementRequest),
-    /// Delete an announcement.
-    Delete(v1::DeleteAnnouncementRequest),
 }
 
 /// The results of the thread and announcement effects.
 #[derive(Clone, Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "only a few messages exist at a time")]
 pub enum Message {
-    /// The threads of a course.
-    Threads(Result<Vec<v1::Thread>, Failure>),
-    /// One thread with its messages.
-    Thread(Result<Conversation, Failure>),
     /// An update from the tutor while it answers.
     Tutor(TutorUpdate),
-    /// A material that an answer cites, and the page to open.
-    Cited(Result<(v1::Material, u32), Failure>),
-    /// The announcements of a course.
-    Announcements(Result<Vec<v1::Announcement>, Failure>),
-    /// The names of a course's sections that have students.
-    Sections(Result<Vec<String>, Failure>),
-    /// A single announcement.
-    Announcement(Result<v1::Announcement, Failure>),
-    /// The result of marking an item as read.
-    Marked(Result<(), Failure>),
     /// The draft found on this machine, if any.
     DraftLoaded(Option<Unsent>),
     /// Reports that the outgoing text was saved on this machine as a draft. Holds the draft's idempotency key.
@@ -206,19 +146,46 @@ pub enum Message {
     Changed(Result<ChangeResult, Failure>),
 }
 
-async fn load_sections(session: &Session, course: String) -> lectern_session::Result<Vec<String>> {
-    lectern_cli::courses::section::require_audiences(session).await?;
-    let sections = session.call(v1::ListSectionsRequest { course }).await?.sections;
-    Ok(sections.into_iter().filter(|section| section.students > 0).map(|section| section.name).collect())
+/// The names of a course's sections that have students. An announcement can be for one of them.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Audiences {
+    /// The course's slug.
+    pub course: String,
 }
 
-/// A thread with its messages.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Conversation {
-    /// The thread.
-    pub thread: v1::Thread,
-    /// All its messages, oldest first.
-    pub messages: Vec<v1::ThreadMessage>,
+impl Query for Audiences {
+    type Output = Vec<String>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output, ClientError> {
+        lectern_cli::courses::section::require_audiences(session).await?;
+        let sections = session.call(v1::ListSectionsRequest { course: self.course.clone() }).await?.sections;
+        Ok(sections.into_iter().filter(|section| section.students > 0).map(|section| section.name).collect())
+    }
+}
+
+/// One announcement.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AnnouncementDetails {
+    /// The course's slug.
+    pub course: String,
+    /// The announcement's id.
+    pub id: String,
+}
+
+impl Query for AnnouncementDetails {
+    type Output = v1::Announcement;
+    const EVENTS: &[EventKind] = &[EventKind::Announcement];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output, ClientError> {
+        let all = AnnouncementList { course: self.course.clone(), limit: usize::MAX }.run(session).await?;
+        let found = all.into_iter().find(|it| it.announcement_id == self.id);
+        found.ok_or_else(|| ClientError::refused(Code::NotFound, "NOT_FOUND", "the announcement was deleted"))
+    }
 }
 
 /// The result of a successful change.
@@ -237,8 +204,6 @@ pub enum ChangeResult {
     Endorsed(v1::ThreadMessage),
     /// The created or edited announcement.
     Announcement(v1::Announcement),
-    /// The announcement was deleted.
-    Deleted,
 }
 
 /// Returns true if the effect is a write that must finish before the program quits.
@@ -250,38 +215,6 @@ pub fn is_change(effect: &Effect) -> bool {
 pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let message = match effect {
         Effect::AskTutor(request) => Message::Tutor(stream_tutor_answer(session, request, reply).await),
-        Effect::Cited { course, material, page } => {
-            let found = call(session, v1::GetMaterialRequest { course, material }, reply).await;
-            Message::Cited(found.map(|found| (found.material.unwrap_or_default(), page)))
-        }
-        Effect::Threads { course } => {
-            let request = |page_token| v1::ListThreadsRequest {
-                course: course.clone(),
-                page_size: PAGE_SIZE,
-                page_token,
-                ..Default::default()
-            };
-            Message::Threads(list_all(session, request, reply).await)
-        }
-        Effect::Thread { course, number } => {
-            Message::Thread(check_auth(load_conversation(session, course, number).await, reply).await)
-        }
-        Effect::Announcements { course } => {
-            let request =
-                |page_token| v1::ListAnnouncementsRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
-            Message::Announcements(list_all(session, request, reply).await)
-        }
-        Effect::Sections { course } => Message::Sections(check_auth(load_sections(session, course).await, reply).await),
-        Effect::Announcement { course, id } => {
-            let request =
-                |page_token| v1::ListAnnouncementsRequest { course: course.clone(), page_size: PAGE_SIZE, page_token };
-            let found = list_all(session, request, reply).await.and_then(|all| {
-                let found = all.into_iter().find(|it| it.announcement_id == id);
-                found.ok_or_else(|| Failure::local("the announcement was deleted"))
-            });
-            Message::Announcement(found)
-        }
-        Effect::MarkRead(request) => Message::Marked(call(session, request, reply).await.map(|_| ())),
         Effect::LoadDraft { username, about } => {
             let Some(file) = compose_drafts::file(session, &username, &about) else { return };
             Message::DraftLoaded(compose_drafts::load_latest(file).await)
@@ -305,12 +238,6 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
     reply.send(P::message(super::Message::Discussion(message))).await;
 }
 
-impl<P: SharedScreens> SendChange<P> for Change {
-    fn send(self, key: String, cx: &mut Cx<'_, P>) -> RequestId {
-        cx.send_change(key, self)
-    }
-}
-
 impl<P: SharedScreens> Cx<'_, P> {
     /// Sends a change on behalf of the signed-in user.
     fn send_change(&mut self, key: String, send_change: Change) -> RequestId {
@@ -319,12 +246,10 @@ impl<P: SharedScreens> Cx<'_, P> {
     }
 }
 
-/// Opens a loaded announcement, or shows the error if loading failed.
-pub(super) fn open_announcement<P: SharedScreens>(found: Result<v1::Announcement, Failure>, cx: &mut Cx<'_, P>) {
-    match found {
-        Ok(announcement) => cx.push(AnnouncementScreen::new(announcement, P::ROLE)),
-        Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-    }
+/// Loads an announcement, and opens it.
+pub(super) fn open_announcement<P: SharedScreens>(course: &str, id: &str, cx: &mut Cx<'_, P>) {
+    let query = AnnouncementDetails { course: course.to_owned(), id: id.to_owned() };
+    cx.start(Job::query(query, |announcement, cx| cx.push(AnnouncementScreen::new(announcement, P::ROLE))));
 }
 
 /// Asks the tutor and streams its progress to `reply`. Returns the final event or the error.
@@ -347,21 +272,6 @@ async fn stream_tutor_answer<P: SharedScreens>(
             Ok(None) => return TutorUpdate::Failed(Failure::local("it went away before the answer was done")),
             Err(error) => return TutorUpdate::Failed(error.into()),
         }
-    }
-}
-
-async fn load_conversation(session: &Session, course: String, number: u64) -> Result<Conversation, ClientError> {
-    let mut conversation = Conversation::default();
-    let mut page_token = String::new();
-    loop {
-        let request = v1::GetThreadRequest { course: course.clone(), number, page_size: PAGE_SIZE, page_token };
-        let mut page = session.call(request).await?;
-        conversation.messages.append(&mut page.messages);
-        conversation.thread = page.thread.unwrap_or_default();
-        if page.next_page_token.is_empty() {
-            return Ok(conversation);
-        }
-        page_token = page.next_page_token;
     }
 }
 
@@ -424,12 +334,6 @@ async fn call_change(session: &Session, key: &str, change: Change) -> Result<Cha
         Change::HandOver(request) => {
             ChangeResult::Thread(client.call_with_key(key, request).await?.thread.unwrap_or_default())
         }
-        Change::Hide(request) => {
-            ChangeResult::Thread(client.call_with_key(key, request).await?.thread.unwrap_or_default())
-        }
-        Change::MakePrivate(request) => {
-            ChangeResult::Thread(client.call_with_key(key, request).await?.thread.unwrap_or_default())
-        }
         Change::Endorse(request) => {
             ChangeResult::Endorsed(client.call_with_key(key, request).await?.message.unwrap_or_default())
         }
@@ -438,10 +342,6 @@ async fn call_change(session: &Session, key: &str, change: Change) -> Result<Cha
         }
         Change::Edit(request) => {
             ChangeResult::Announcement(client.call_with_key(key, request).await?.announcement.unwrap_or_default())
-        }
-        Change::Delete(request) => {
-            client.call_with_key(key, request).await?;
-            ChangeResult::Deleted
         }
     })
 }

@@ -1,20 +1,19 @@
 //! The moderation screen, where staff hide messages (such as posted solutions) or make a thread private.
 
-use lectern_cli::messages::threads::hidden_label;
+use lectern_cli::messages::threads::{ThreadMessages, hidden_label};
 use lectern_proto::v1;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::{Change, Conversation, Effect, MODERATION_SCOPE, Message};
+use super::{Conversation, MODERATION_SCOPE};
 use crate::action::{Action, Group, Scope};
-use crate::confirmed_change::ConfirmedChange;
-use crate::listing::{Listing, Rows};
-use crate::remote::{Failure, RequestId};
+use crate::list_screen::{Listing, Rows};
+use crate::operation::{Job, Ticket};
 use crate::render_context::RenderContext;
-use crate::screen::{Confirm, Cx, Tone};
-use crate::shared::{self, SharedScreens};
+use crate::screen::{Confirm, Cx};
+use crate::shared::SharedScreens;
 use crate::text;
-use crate::widgets::list::List;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 
 /// Opens the moderation screen.
@@ -44,17 +43,18 @@ pub const MAKE_PRIVATE: Action = Action::new(
 /// The actions of the moderation screen.
 pub const MODERATION: Group = Group { name: "moderation", title: "Hiding messages", actions: &[HIDE, MAKE_PRIVATE] };
 
+const DONE: &str = "Done. The change is in the audit log.";
+
 /// Lists a thread's messages so that staff can hide them.
 pub struct Moderation {
     conversation: Conversation,
-    course_id: Option<String>,
-    change: ConfirmedChange<Change>,
+    change: Ticket<()>,
 }
 
 impl Moderation {
     /// Creates the moderation list for a thread that is already loaded.
-    pub fn new(conversation: &Conversation, course_id: Option<String>) -> Self {
-        Self { conversation: conversation.clone(), course_id, change: ConfirmedChange::default() }
+    pub fn new(conversation: &Conversation) -> Self {
+        Self { conversation: conversation.clone(), change: Ticket::default() }
     }
 
     fn thread(&self) -> &v1::Thread {
@@ -62,22 +62,24 @@ impl Moderation {
     }
 
     fn hide<P: SharedScreens>(&mut self, message: &v1::ThreadMessage, cx: &mut Cx<'_, P>) {
-        let change = Change::Hide(v1::HideMessageRequest {
+        let job = Job::save(v1::HideMessageRequest {
             course: self.thread().course_slug.clone(),
             number: self.thread().number,
             message: message.number,
             withdraw: message.hidden_by.is_some(),
             reason: String::new(),
-        });
+        })
+        .saying(DONE);
         if message.hidden_by.is_some() {
-            return self.change.send(change, cx);
+            self.change = cx.start(job);
+            return;
         }
         let question = Confirm {
             question: format!("Hide message {} by {}?", message.number, text::clean(&author(message))),
             consequence: "Its author and the staff can still read it, and you can show it again.".into(),
             yes: "hide it".into(),
         };
-        self.change.ask(question, change, cx);
+        self.change = cx.start(job.confirm(question));
     }
 
     fn make_private<P: SharedScreens>(&mut self, cx: &mut Cx<'_, P>) {
@@ -88,15 +90,14 @@ impl Moderation {
         };
         let (course, number) = (self.thread().course_slug.clone(), self.thread().number);
         let request = v1::MakeThreadPrivateRequest { course, number, reason: String::new() };
-        self.change.ask(question, Change::MakePrivate(request), cx);
+        self.change = cx.start(Job::save(request).confirm(question).saying(DONE));
     }
 }
 
 impl<P: SharedScreens> Listing<P> for Moderation {
     type Row = v1::ThreadMessage;
-    type Value = Conversation;
+    type Query = ThreadMessages;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Thread];
     const ROW_ACTIONS: &'static [Action] = &[HIDE];
     const NO_SELECTION_MESSAGE: &'static str = "No message is selected.";
 
@@ -107,7 +108,9 @@ impl<P: SharedScreens> Listing<P> for Moderation {
     fn list(&self) -> Rows<P, Self> {
         let key = |it: &v1::ThreadMessage| it.number.to_string();
         let table = Table::new(columns(), key, "No messages.").row_style(row_style);
-        List::with_rows(table, "the thread", |it: &Conversation| it.messages.clone())
+        LiveTable::with_rows(ThreadMessages::of(self.thread()), table, "the thread", |it: &Conversation| {
+            it.messages.clone()
+        })
     }
 
     fn title(&self) -> String {
@@ -122,48 +125,20 @@ impl<P: SharedScreens> Listing<P> for Moderation {
         format!("{} ({visibility})", text::clean(&self.thread().title))
     }
 
-    fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
-        self.course_id.as_deref()
-    }
-
     fn cached(&self, _model: &P::Model) -> Option<Conversation> {
         Some(self.conversation.clone())
     }
 
-    fn read(&self) -> P::Effect {
-        let effect = Effect::Thread { course: self.thread().course_slug.clone(), number: self.thread().number };
-        P::effect(shared::Effect::Discussion(effect))
-    }
-
-    fn received(
-        &mut self,
-        request: RequestId,
-        message: P::Message,
-        rows: &mut Rows<P, Self>,
-        cx: &mut Cx<'_, P>,
-    ) -> Option<Result<Conversation, Failure>> {
-        match P::into_shared(message)? {
-            shared::Message::Discussion(Message::Thread(result)) => {
-                if let Ok(conversation) = &result {
-                    self.conversation.thread.clone_from(&conversation.thread);
-                }
-                return Some(result);
-            }
-            shared::Message::Discussion(Message::Changed(result)) => {
-                if self.change.finish(request, result, cx).is_some() {
-                    cx.toast(Tone::Good, "Done. The change is in the audit log.");
-                    rows.ask(cx, <Self as Listing<P>>::read(self));
-                }
-            }
-            _ => {}
+    fn answered(&mut self, rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) {
+        if let Some(conversation) = rows.value() {
+            self.conversation.thread.clone_from(&conversation.thread);
         }
-        None
     }
 
     fn disabled(&self, action: &Action, _rows: &Rows<P, Self>) -> Option<String> {
         let is_private = self.thread().visibility() != v1::ThreadVisibility::Course;
         match *action {
-            HIDE | MAKE_PRIVATE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            HIDE | MAKE_PRIVATE if self.change.is_running() => Some("The last change is still being saved.".into()),
             MAKE_PRIVATE if is_private => Some("Only the author and the staff can see it.".into()),
             _ => None,
         }
@@ -176,10 +151,6 @@ impl<P: SharedScreens> Listing<P> for Moderation {
             _ => return false,
         }
         true
-    }
-
-    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
-        self.change.confirmed(request, cx);
     }
 }
 

@@ -5,31 +5,31 @@ use std::marker::PhantomData;
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_cli::messages::published;
-use lectern_client::{WatchItem, merge_citations};
+use lectern_cli::messages::threads::ThreadMessages;
+use lectern_client::merge_citations;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 
 use super::compose_drafts::ComposeDraft;
 use super::moderation::{MODERATE, Moderation};
 use super::tutor::{
-    self, BRIEFER, CITED, CORRECT, ENDORSE, HAND_OVER, LONGER, PUBLISH, PendingAnswer, WITH_EXAMPLE, has_page,
+    BRIEFER, CITED, CORRECT, ENDORSE, HAND_OVER, LONGER, PUBLISH, PendingAnswer, WITH_EXAMPLE, has_page,
 };
-use super::{ChangeResult, Conversation, Effect, Message, Role, THREAD_SCOPE, Unsent, WriteScreen, messages};
+use super::{ChangeResult, Conversation, Effect, Message, Role, THREAD_SCOPE, Unsent, WriteScreen, messages, tutor};
 use crate::action::{Action, BACK, Group, REFRESH, SEND, Scope};
-use crate::listing::ListingScreen;
-use crate::live_query::LiveQuery;
+use crate::list_screen::ListScreen;
 use crate::mutation::Mutation;
-use crate::program::{KitAnswer, Program, concerns};
+use crate::operation::{Live, LiveData};
+use crate::program::{KitAnswer, Program};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
-use crate::shared::material::ReaderScreen;
-use crate::shared::{self, SharedScreens};
+use crate::shared::{SharedScreens, material};
 use crate::subject::Subject;
 use crate::widgets::Outcome;
 use crate::widgets::editor::Editor;
 use crate::widgets::scroll::Scroll;
-use crate::{placeholders, text};
+use crate::{placeholders, shared, text};
 
 /// Moves the focus to the reply editor.
 pub const REPLY: Action = Action::new("reply", &["r", "enter"], "answer", "Write an answer, or continue one.").in_bar();
@@ -76,11 +76,12 @@ const MAX_REPLY_ROWS: u16 = 9;
 /// Shows one thread and lets the user reply to it.
 pub struct ThreadScreen<P> {
     course: String,
-    course_id: Option<String>,
     number: u64,
     role: Role,
     title: String,
-    conversation: LiveQuery<Conversation>,
+    conversation: Live<ThreadMessages>,
+    /// How many messages were shown before the latest load, or `None` before the first.
+    shown_messages: Option<usize>,
     scroll: Scroll,
     /// Set when the tutor answers by quoting passages. The next frame then scrolls to the start of that answer, because
     /// the best passage comes first. Not set if the user has scrolled up.
@@ -107,16 +108,16 @@ pub struct ThreadScreen<P> {
 
 impl<P: SharedScreens> ThreadScreen<P> {
     /// Creates the screen for `thread`. The messages are loaded when the screen opens.
-    pub fn new(thread: v1::Thread, course_id: Option<String>, role: Role) -> Self {
+    pub fn new(thread: v1::Thread, _course_id: Option<String>, role: Role) -> Self {
         let mut scroll = Scroll::default();
         scroll.to_end();
         Self {
+            conversation: Live::new(ThreadMessages::of(&thread)),
             course: thread.course_slug,
-            course_id,
             number: thread.number,
             role,
             title: thread.title,
-            conversation: LiveQuery::default(),
+            shown_messages: None,
             scroll,
             scrolls_to_answer: Cell::new(false),
             reply_editor: Editor::new("").max_bytes(MAX_MESSAGE_BYTES).placeholder("Your answer (Markdown)"),
@@ -134,9 +135,20 @@ impl<P: SharedScreens> ThreadScreen<P> {
         }
     }
 
-    fn load(&mut self, cx: &mut Cx<'_, P>) {
-        let effect = Effect::Thread { course: self.course.clone(), number: self.number };
-        self.conversation.load(cx, P::effect(shared::Effect::Discussion(effect)));
+    fn on_loaded(&mut self, cx: &mut Cx<'_, P>) {
+        let Some(Conversation { messages, .. }) = self.conversation.arrived() else { return };
+        let shown = self.shown_messages.replace(messages.len());
+        let newest = messages.get(shown.unwrap_or(0)..).and_then(<[_]>::last);
+        if newest.and_then(|it| it.tutor.as_ref()).is_some_and(|it| it.end() == v1::TutorEnd::Quoted) {
+            self.scrolls_to_answer.set(self.scroll.is_at_end());
+        }
+        // If the question has no answers yet, show it from the beginning, however long it is.
+        if shown.is_none() && messages.len() == 1 {
+            self.scroll.to_start();
+        }
+        self.mark_read(cx);
+        self.ask_tutor(false, cx);
+        self.recall_correction(cx);
     }
 
     fn send(&mut self, cx: &mut Cx<'_, P>) {
@@ -187,7 +199,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
 
     fn on_change_result(&mut self, request: RequestId, result: Result<ChangeResult, Failure>, cx: &mut Cx<'_, P>) {
         if let Some(made) = self.state_change.finish(request, result.clone()) {
-            self.apply_result(made, cx);
+            self.apply_result(made);
         } else if let Some(made) = self.review.finish(request, result.clone()) {
             self.unsent_correction = None;
             let done = match &made {
@@ -197,11 +209,11 @@ impl<P: SharedScreens> ThreadScreen<P> {
                 _ => "Your instructor gets the question now.",
             };
             cx.toast(Tone::Good, done);
-            self.apply_result(made, cx);
+            self.apply_result(made);
         } else if let Some(made) = self.reply_draft.finish(request, result.clone()) {
             self.reply_editor.set_text("");
             self.reply_editor.set_read_only(false);
-            self.apply_result(made, cx);
+            self.apply_result(made);
             cx.toast(Tone::Good, "Your answer is posted.");
         } else if let Err(failure) = result {
             // Keep the typed text, so that it can be sent again with the same idempotency key.
@@ -211,7 +223,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
     }
 
     /// Shows the result of a change immediately, then reloads the thread.
-    fn apply_result(&mut self, made: ChangeResult, cx: &mut Cx<'_, P>) {
+    fn apply_result(&mut self, made: ChangeResult) {
         if let Some(conversation) = self.conversation.value_mut() {
             match made {
                 ChangeResult::Thread(thread) => conversation.thread = thread,
@@ -220,10 +232,10 @@ impl<P: SharedScreens> ThreadScreen<P> {
                     conversation.messages.push(*message);
                     self.scroll.to_end();
                 }
-                ChangeResult::Endorsed(_) | ChangeResult::Announcement(_) | ChangeResult::Deleted => {}
+                ChangeResult::Endorsed(_) | ChangeResult::Announcement(_) => {}
             }
         }
-        self.load(cx);
+        self.conversation.reload();
     }
 
     /// Asks the tutor to answer the thread's open question, if any. Does nothing for staff.
@@ -339,11 +351,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
         let Some(citation) = citations.get(self.citations_opened % citations.len().max(1)) else { return };
         self.citations_opened += 1;
         let page = citation.pages.first().copied().unwrap_or(1);
-        cx.request_discussion(Effect::Cited {
-            course: self.course.clone(),
-            material: citation.material_id.clone(),
-            page,
-        });
+        material::open(&self.course, &citation.material_id, page, cx);
     }
 
     fn cites_nothing(&self) -> bool {
@@ -398,7 +406,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
                 through_message: last.number,
                 ..Default::default()
             };
-            cx.run(P::effect(shared::Effect::Discussion(Effect::MarkRead(request))));
+            cx.try_quietly(request);
         }
     }
 
@@ -462,7 +470,6 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.load(cx);
         ComposeDraft::load(self.reply_change(), cx);
     }
 
@@ -504,13 +511,10 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             }
             MODERATE => {
                 if let Some(conversation) = self.conversation.value() {
-                    cx.push(ListingScreen::new(Moderation::new(conversation, self.course_id.clone())));
+                    cx.push(ListScreen::new(Moderation::new(conversation)));
                 }
             }
-            REFRESH => {
-                self.load(cx);
-                self.ask_tutor(true, cx);
-            }
+            REFRESH => self.ask_tutor(true, cx),
             _ => return self.reply_editor.act(action) || self.scroll.act(action),
         }
         true
@@ -543,26 +547,6 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         match P::into_shared(message) {
-            Some(shared::Message::Discussion(Message::Thread(result))) => {
-                let is_first_load = self.conversation.value().is_none();
-                let known = self.conversation.value().map_or(0, |loaded| loaded.messages.len());
-                if self.conversation.finish(request, result) {
-                    let newest = self.conversation.value().and_then(|loaded| loaded.messages.get(known..)?.last());
-                    if newest.and_then(|it| it.tutor.as_ref()).is_some_and(|it| it.end() == v1::TutorEnd::Quoted) {
-                        self.scrolls_to_answer.set(self.scroll.is_at_end());
-                    }
-                    // If the question has no answers yet, show it from the beginning, however long it is.
-                    if is_first_load && self.conversation.value().is_some_and(|loaded| loaded.messages.len() == 1) {
-                        self.scroll.to_start();
-                    }
-                    self.mark_read(cx);
-                    self.ask_tutor(false, cx);
-                    self.recall_correction(cx);
-                }
-                if self.conversation.is_stale() {
-                    self.load(cx);
-                }
-            }
             Some(shared::Message::Discussion(Message::Changed(result))) => self.on_change_result(request, result, cx),
             Some(shared::Message::Discussion(Message::DraftSaved(key))) if self.review.awaits(request) => {
                 self.review.mark_saved(key);
@@ -571,13 +555,9 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
             Some(shared::Message::Discussion(Message::DraftLoaded(Some(unsent)))) => {
                 self.restore_draft(request, unsent, cx);
             }
-            Some(shared::Message::Discussion(Message::Cited(found))) => match found {
-                Ok((material, page)) => cx.push(ReaderScreen::at_page(&self.course, material, page)),
-                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-            },
             Some(shared::Message::Discussion(Message::Tutor(update))) => {
                 if self.tutor.apply(request, update) {
-                    self.load(cx);
+                    self.conversation.reload();
                 }
                 // Follow the answer as it grows, unless the user is reading further up.
                 if self.scroll.is_at_end() {
@@ -606,10 +586,12 @@ impl<P: SharedScreens> Screen<P> for ThreadScreen<P> {
         }
     }
 
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
-        if concerns(change, self.course_id.as_deref(), &[v1::EventKind::Thread]) {
-            self.load(cx);
-        }
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        vec![&mut self.conversation]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        self.on_loaded(cx);
     }
 
     fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {

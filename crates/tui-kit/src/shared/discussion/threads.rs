@@ -1,17 +1,17 @@
 //! The list of a course's threads, with their states and unread markers.
 
+use lectern_cli::messages::threads::ThreadList;
 use lectern_proto::v1;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::{Effect, Message, Role, ThreadScreen, WriteScreen, labels};
+use super::{Role, ThreadScreen, WriteScreen, labels};
 use crate::action::{Action, Group, OPEN, Scope};
-use crate::listing::Listing;
-use crate::remote::{Failure, RequestId};
+use crate::list_screen::{Listing, Rows};
 use crate::render_context::RenderContext;
 use crate::screen::Cx;
-use crate::shared::{self, SharedScreens};
-use crate::widgets::list::List;
+use crate::shared::SharedScreens;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 
 /// Opens the screen for writing a question.
@@ -29,17 +29,16 @@ const NO_QUESTIONS: &str = "No questions yet. Press a to ask one.";
 /// Lists the threads of a course.
 pub struct Threads {
     course: String,
-    course_id: Option<String>,
+
     role: Role,
     scope: &'static Scope,
     open_only: bool,
 }
 
 impl Threads {
-    /// Creates the list for the course with the slug `course`. If `course_id` is given, only events in that course
-    /// trigger a reload.
-    pub fn new(course: &str, course_id: Option<String>, role: Role, scope: &'static Scope) -> Self {
-        Self { course: course.to_owned(), course_id, role, scope, open_only: false }
+    /// Creates the list for the course with the slug `course`.
+    pub fn new(course: &str, role: Role, scope: &'static Scope) -> Self {
+        Self { course: course.to_owned(), role, scope, open_only: false }
     }
 
     /// Sets whether the list starts with only the unanswered threads.
@@ -48,12 +47,12 @@ impl Threads {
         Self { open_only, ..self }
     }
 
-    fn toggle_open_only(&mut self, rows: &mut List<v1::Thread>) {
+    fn toggle_open_only(&mut self, rows: &mut LiveTable<ThreadList, v1::Thread>) {
         self.open_only = !self.open_only;
         self.filter(rows);
     }
 
-    fn filter(&self, rows: &mut List<v1::Thread>) {
+    fn filter(&self, rows: &mut LiveTable<ThreadList, v1::Thread>) {
         let only = self.open_only;
         let is_staff = self.role == Role::Staff;
         // For the staff, these are the threads that the home screen counts. Regrade requests have their own list.
@@ -68,18 +67,19 @@ impl Threads {
 
 impl<P: SharedScreens> Listing<P> for Threads {
     type Row = v1::Thread;
-    type Value = Vec<v1::Thread>;
+    type Query = ThreadList;
 
-    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Thread, v1::EventKind::ReadState];
     const NO_SELECTION_MESSAGE: &'static str = "No thread is selected.";
 
     fn scope(&self) -> &'static Scope {
         self.scope
     }
 
-    fn list(&self) -> List<v1::Thread> {
+    fn list(&self) -> Rows<P, Self> {
         let key = |thread: &v1::Thread| thread.number.to_string();
-        let mut rows = List::new(Table::new(columns(), key, NO_QUESTIONS).row_style(row_style), "the threads");
+        let query = ThreadList { course: self.course.clone(), open_only: false };
+        let mut rows =
+            LiveTable::new(query, Table::new(columns(), key, NO_QUESTIONS).row_style(row_style), "the threads");
         self.filter(&mut rows);
         rows
     }
@@ -88,36 +88,15 @@ impl<P: SharedScreens> Listing<P> for Threads {
         "threads".into()
     }
 
-    fn heading(&self, _rows: &List<v1::Thread>) -> String {
+    fn heading(&self, _rows: &Rows<P, Self>) -> String {
         if self.open_only { "Unanswered threads (. shows all)" } else { "Threads" }.into()
     }
 
-    fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
-        self.course_id.as_deref()
-    }
-
-    fn read(&self) -> P::Effect {
-        P::effect(shared::Effect::Discussion(Effect::Threads { course: self.course.clone() }))
-    }
-
-    fn received(
-        &mut self,
-        _request: RequestId,
-        message: P::Message,
-        _rows: &mut List<v1::Thread>,
-        _cx: &mut Cx<'_, P>,
-    ) -> Option<Result<Vec<v1::Thread>, Failure>> {
-        match P::into_shared(message)? {
-            shared::Message::Discussion(Message::Threads(result)) => Some(result),
-            _ => None,
-        }
-    }
-
-    fn act(&mut self, action: &Action, rows: &mut List<v1::Thread>, cx: &mut Cx<'_, P>) -> bool {
+    fn act(&mut self, action: &Action, rows: &mut Rows<P, Self>, cx: &mut Cx<'_, P>) -> bool {
         match (*action, rows.selected()) {
             (ASK, _) => cx.push(WriteScreen::question(&self.course, "", self.role)),
             (OPEN_ONLY, _) => self.toggle_open_only(rows),
-            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), self.course_id.clone(), self.role)),
+            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), None, self.role)),
             _ => return false,
         }
         true

@@ -11,17 +11,18 @@ use ratatui::text::Line;
 
 use super::compose_drafts::ComposeDraft;
 use super::theirs::TheirVersion;
-use super::{Change, ChangeResult, Effect, Message, Role, ThreadScreen, Unsent, WRITE_SCOPE};
+use super::{AnnouncementDetails, Audiences, Change, ChangeResult, Message, Role, ThreadScreen, Unsent, WRITE_SCOPE};
 use crate::action::{Action, BACK, Group, NEXT_FIELD, PREVIOUS_FIELD, SEND, Scope};
+use crate::operation::Ticket;
 use crate::program::{KitAnswer, Program};
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone, Unsaved};
-use crate::shared::{self, SharedScreens};
-use crate::text;
+use crate::shared::SharedScreens;
 use crate::widgets::editor::Editor;
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part as _};
+use crate::{shared, text};
 
 /// Returns the focus to the text fields.
 pub const TYPE: Action = Action::new("type", &["enter", "i"], "type", "Continue typing.").in_bar();
@@ -110,6 +111,8 @@ pub struct WriteScreen<P> {
     draft: ComposeDraft,
     /// The section that an announcement is for, or `None` for the whole course.
     section: Option<String>,
+    audiences: Ticket<Vec<String>>,
+    their_version: Ticket<v1::Announcement>,
     program: PhantomData<fn() -> P>,
 }
 
@@ -180,6 +183,8 @@ impl<P: SharedScreens> WriteScreen<P> {
             focus: Focus::Title,
             draft: ComposeDraft::default(),
             section: None,
+            audiences: Ticket::default(),
+            their_version: Ticket::default(),
             program: PhantomData,
         }
     }
@@ -311,9 +316,10 @@ impl<P: SharedScreens> WriteScreen<P> {
     }
 
     /// Fetches the current version of the announcement after an edit conflict.
-    fn fetch_their_version(&self, cx: &mut Cx<'_, P>) {
+    fn fetch_their_version(&mut self, cx: &mut Cx<'_, P>) {
         if let Kind::Edit { announcement_id, .. } = &self.kind {
-            cx.request_discussion(Effect::Announcement { course: self.course.clone(), id: announcement_id.clone() });
+            self.their_version =
+                cx.fetch(AnnouncementDetails { course: self.course.clone(), id: announcement_id.clone() });
         }
     }
 
@@ -438,7 +444,7 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
                 extension: "md".into(),
             })),
             AUDIENCE if self.kind == Kind::Announcement => {
-                cx.request_discussion(Effect::Sections { course: self.course.clone() });
+                self.audiences = cx.fetch(Audiences { course: self.course.clone() });
             }
             AUDIENCE | ANONYMOUS => {
                 if let Kind::Question { private, anonymous, .. } = &mut self.kind {
@@ -495,14 +501,19 @@ impl<P: SharedScreens> Screen<P> for WriteScreen<P> {
         }
     }
 
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        if let Some(names) = self.audiences.take() {
+            self.select_next_section(names, cx);
+        }
+        if let Some(theirs) = self.their_version.take() {
+            self.show_their_version(theirs, cx);
+        }
+    }
+
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         let result = match P::into_shared(message) {
             Some(shared::Message::Discussion(Message::Changed(result))) => result,
             Some(shared::Message::Discussion(Message::DraftSaved(key))) => return self.draft.mark_saved(key),
-            Some(shared::Message::Discussion(Message::Sections(names))) => return self.select_next_section(names, cx),
-            Some(shared::Message::Discussion(Message::Announcement(theirs))) => {
-                return self.show_their_version(theirs, cx);
-            }
             Some(shared::Message::Discussion(Message::DraftLoaded(Some(unsent))))
                 if self.title_and_body() == self.initial =>
             {

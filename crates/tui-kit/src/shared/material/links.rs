@@ -3,18 +3,21 @@
 use std::collections::HashSet;
 use std::marker::PhantomData;
 
+use lectern_cli::courses::material::{Library, Materials};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::target::{Target, resolve};
-use super::{Effect, LINKS_SCOPE, Message, ReaderScreen, Saver, VIEW};
+use super::{LINKS_SCOPE, ReaderScreen, Saver, VIEW};
 use crate::action::{Action, Group, OPEN, REFRESH, Scope};
+use crate::operation::Ticket;
 use crate::program::KitAnswer;
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen, Tone};
-use crate::shared::{self, SharedScreens};
+use crate::shared;
+use crate::shared::SharedScreens;
 use crate::widgets::markdown::{Link, MarkdownView};
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part};
@@ -36,7 +39,7 @@ pub struct LinksScreen<P> {
     origin: Option<v1::Material>,
     attachments: Vec<v1::FileRef>,
     /// The pending request for the course's materials, and the address of the link to follow once they arrive.
-    following: Option<(RequestId, String)>,
+    following: Option<(Ticket<Library>, String)>,
     /// The pending request to open a web page, and the page's URL.
     browsing: Option<(RequestId, String)>,
     saver: Saver,
@@ -96,8 +99,7 @@ impl<P: SharedScreens> LinksScreen<P> {
             Target::Assignment(slug) => P::open_assignment(cx, &self.course, &slug),
             Target::Syllabus => P::open_syllabus(cx, &self.course),
             Target::Missing if materials.is_none() => {
-                let list = Effect::List { course: self.course.clone() };
-                self.following = Some((cx.request_shared(shared::Effect::Material(list)), address));
+                self.following = Some((cx.fetch(Materials::of(&self.course)), address));
             }
             Target::Missing => cx.toast(Tone::Bad, format!("{address} is not among the materials that you can see.")),
         }
@@ -122,7 +124,14 @@ impl<P: SharedScreens> Screen<P> for LinksScreen<P> {
         (matches!(*action, OPEN | COPY) && self.table.selected().is_none()).then(|| "No link is selected.".into())
     }
 
-    fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        let Some((ticket, address)) = &mut self.following else { return };
+        match (ticket.take(), address.clone()) {
+            (Some(Ok(library)), address) => self.follow(address, Some(library.materials.as_slice()), cx),
+            (Some(Err(failure)), _) => cx.toast(Tone::Bad, failure.sentence()),
+            (None, _) => {}
+        }
+    }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         match (*action, self.table.selected().map(|link| link.target.clone())) {
@@ -149,12 +158,8 @@ impl<P: SharedScreens> Screen<P> for LinksScreen<P> {
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
-        let Message::Listed(library) = message else { return self.saver.received(request, message, cx) };
-        match (self.following.take_if(|(pending, _)| *pending == request), library) {
-            (Some((_, address)), Ok(library)) => self.follow(address, Some(library.materials.as_slice()), cx),
-            (Some(_), Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
-            (None, _) => {}
+        if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+            self.saver.received(request, message, cx);
         }
     }
 

@@ -2,24 +2,24 @@
 
 use std::marker::PhantomData;
 
-use lectern_cli::courses::material::{file_to_save, path_of, without_pictures_of_pages};
-use lectern_client::WatchItem;
+use lectern_cli::courses::material::{Materials, file_to_save, path_of, without_pictures_of_pages};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::preview::MaterialPreview;
-use super::{Effect, Library, Message, ReaderScreen, Saver};
+use super::{Library, ReaderScreen, Saver};
 use crate::action::{Action, OPEN, REFRESH, Scope};
-use crate::program::{KitAnswer, concerns};
+use crate::operation::LiveData;
+use crate::program::KitAnswer;
 use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen};
-use crate::shared::{self, SharedScreens};
-use crate::text;
-use crate::widgets::list::List;
+use crate::shared::SharedScreens;
+use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 use crate::widgets::{Outcome, Part, preview};
+use crate::{shared, text};
 
 /// The width that the list needs beside the preview.
 const LIST_WIDTH: u16 = 72;
@@ -35,7 +35,7 @@ struct Row {
 pub struct MaterialsScreen<P> {
     course: String,
     scope: &'static Scope,
-    list: List<Row, Library>,
+    list: LiveTable<Materials, Row>,
     preview: MaterialPreview,
     saver: Saver,
     program: PhantomData<fn() -> P>,
@@ -47,17 +47,16 @@ impl<P: SharedScreens> MaterialsScreen<P> {
         Self {
             course: course.into(),
             scope,
-            list: List::with_rows(table(), "the materials", rows),
+            list: LiveTable::with_rows(Materials::of(course), table(), "the materials", rows),
             preview: MaterialPreview::default(),
             saver: Saver::default(),
             program: PhantomData,
         }
     }
 
-    fn load(&mut self, cx: &mut Cx<'_, P>) {
+    fn reload(&mut self) {
         self.preview.forget_failure();
-        let effect = Effect::List { course: self.course.clone() };
-        self.list.ask(cx, P::effect(shared::Effect::Material(effect)));
+        self.list.live().reload();
     }
 
     fn load_preview(&mut self, cx: &mut Cx<'_, P>) {
@@ -108,19 +107,24 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
             .or_else(|| self.saver.disabled(action, self.selected_file()))
     }
 
-    fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.load(cx);
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<P>> {
+        vec![&mut self.list]
     }
 
-    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        self.load(cx);
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        self.preview.answered();
+        self.load_preview(cx);
+    }
+
+    fn resumed(&mut self, _cx: &mut Cx<'_, P>) {
+        self.reload();
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         let file = self.selected_file().map(file_to_save);
         match *action {
             OPEN => self.open(cx),
-            REFRESH => self.load(cx),
+            REFRESH => self.reload(),
             _ => {
                 let handled = self.saver.act_on_file(action, file.as_ref(), cx) || self.list.act(action);
                 self.load_preview(cx);
@@ -146,18 +150,9 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
-        match message {
-            Message::Listed(library) => {
-                self.list.finish(request, library);
-                if self.list.is_stale() {
-                    self.load(cx);
-                }
-            }
-            Message::Pages(answer) => self.preview.received(request, answer),
-            message => self.saver.received(request, message, cx),
+        if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+            self.saver.received(request, message, cx);
         }
-        self.load_preview(cx);
     }
 
     fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
@@ -166,12 +161,6 @@ impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
         self.saver.confirmed(request, cx);
-    }
-
-    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, P>) {
-        if concerns(change, None, &[v1::EventKind::Material, v1::EventKind::Module, v1::EventKind::Course]) {
-            self.load(cx);
-        }
     }
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -11,23 +11,26 @@ mod target;
 
 use std::path::{Path, PathBuf};
 
+use lectern_cli::courses::material::MaterialDetails;
 use lectern_cli::coursework::transfer;
 use lectern_client::{ClientError, Progress};
 use lectern_proto::v1;
-use lectern_session::{Session, pages};
+use lectern_session::Session;
 
+use super::{SharedScreens, check_auth};
+use crate::action::{LIST, READER, Scope};
+use crate::files;
+use crate::operation::Job;
+use crate::program::Reply;
+use crate::remote::Failure;
+use crate::screen::Cx;
+
+pub use lectern_cli::courses::material::Library;
 pub use links::{LINKS, LinksScreen, SHOW_LINKS};
 pub use list::{MaterialsScreen, kind};
 pub use pictures::{InlinePictures, PictureRequest};
 pub use reader::{ReaderScreen, TEXT};
 pub use saver::{FILES, SAVE, Saver, VIEW};
-
-use super::{SharedScreens, call, call_with_key, check_auth};
-use crate::action::{LIST, READER, Scope};
-use crate::files;
-use crate::program::Reply;
-use crate::remote::Failure;
-use crate::widgets::picture::Picture;
 
 /// The scope of [`MaterialsScreen`] as a standalone screen. A program that shows the list in a tab passes a different
 /// scope.
@@ -41,33 +44,6 @@ pub const LINKS_SCOPE: Scope = Scope { name: "links", title: "Links of a text", 
 /// The effects of the material screens.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Load a course's modules and materials.
-    List {
-        /// The course's slug.
-        course: String,
-    },
-    /// Load a range of pages of a material's text.
-    Pages {
-        /// The course's slug.
-        course: String,
-        /// The material's slug.
-        material: String,
-        /// The first page, counted from 1.
-        first: u32,
-        /// The number of pages.
-        count: u32,
-    },
-    /// Load a picture, or the picture of a page.
-    Picture(PictureRequest),
-    /// Record that the user opened a material.
-    MarkOpened {
-        /// Idempotency key.
-        key: String,
-        /// The course's slug.
-        course: String,
-        /// The material's slug.
-        material: String,
-    },
     /// Save a file.
     Save {
         /// The file to download.
@@ -91,35 +67,9 @@ pub enum Destination {
     Viewer,
 }
 
-/// A course's modules and materials.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Library {
-    /// The modules, in course order.
-    pub modules: Vec<v1::Module>,
-    /// The materials, in course order.
-    pub materials: Vec<v1::Material>,
-}
-
-/// A range of pages from a material's text.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Pages {
-    /// The requested pages.
-    pub pages: Vec<v1::Page>,
-    /// The total number of pages in the material.
-    pub total: u32,
-}
-
 /// The results of the material effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
-    /// The course's modules and materials.
-    Listed(Result<Library, Failure>),
-    /// The requested pages of a material.
-    Pages(Result<Pages, Failure>),
-    /// The requested picture.
-    Picture(Result<Picture, Failure>),
-    /// The result of marking a material as opened.
-    Opened(Result<(), Failure>),
     /// The progress of saving a file.
     Saving {
         /// The number of bytes downloaded so far.
@@ -133,43 +83,17 @@ pub enum Message {
     Saved(Result<PathBuf, Failure>),
 }
 
-/// Returns true if the effect is a write, which must keep running after its screen closes.
-pub fn is_change(effect: &Effect) -> bool {
-    matches!(effect, Effect::MarkOpened { .. } | Effect::Save { .. })
+/// Loads a material by its slug or id, and opens it at a page.
+pub fn open<P: SharedScreens>(course: &str, material: &str, page: u32, cx: &mut Cx<'_, P>) {
+    let course = course.to_owned();
+    let query = MaterialDetails { course: course.clone(), material: material.to_owned() };
+    cx.start(Job::query(query, move |material, cx| cx.push(ReaderScreen::at_page(&course, material, page))));
 }
 
 /// Performs a material effect and sends the result to `reply`.
 pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
-    let message = match effect {
-        Effect::List { course } => Message::Listed(check_auth(list(session, &course).await, reply).await),
-        Effect::Pages { course, material, first, count } => {
-            let request = v1::ReadPagesRequest { course, material, first_page: first, page_count: count };
-            let pages = call(session, request, reply).await;
-            Message::Pages(pages.map(|response| Pages { pages: response.pages, total: response.total_pages }))
-        }
-        Effect::Picture(request) => Message::Picture(pictures::load(session, request, reply).await),
-        Effect::MarkOpened { key, course, material } => {
-            let request = v1::MarkOpenedRequest { course, material };
-            Message::Opened(call_with_key(session, &key, request, reply).await.map(|_| ()))
-        }
-        Effect::Save { file, to } => save(session, &file, to, reply).await,
-    };
-    reply.send(P::message(super::Message::Material(message))).await;
-}
-
-async fn list(session: &Session, course: &str) -> Result<Library, ClientError> {
-    let modules = pages::all(session, |page_token| v1::ListModulesRequest {
-        course: course.to_owned(),
-        page_token,
-        ..Default::default()
-    });
-    let materials = pages::all(session, |page_token| v1::ListMaterialsRequest {
-        course: course.to_owned(),
-        page_token,
-        ..Default::default()
-    });
-    let (modules, materials) = tokio::try_join!(modules, materials)?;
-    Ok(Library { modules, materials })
+    let Effect::Save { file, to } = effect;
+    reply.send(P::message(super::Message::Material(save(session, &file, to, reply).await))).await;
 }
 
 async fn save<P: SharedScreens>(session: &Session, file: &v1::FileRef, to: Destination, reply: &Reply<P>) -> Message {

@@ -2,20 +2,21 @@
 
 use std::collections::HashSet;
 
+use lectern_cli::courses::material::{Library, Materials};
 use lectern_proto::v1;
-use lectern_session::Session;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Error, Query, Session};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::target::{Target, resolve};
-use super::{Effect, Message};
 use crate::action::{Action, BOTTOM, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 use crate::graphics::Graphics;
-use crate::program::Reply;
-use crate::remote::{Failure, RequestId};
+use crate::operation::Ticket;
+use crate::remote::Failure;
 use crate::render_context::{Canvas, is_web_address};
 use crate::screen::Cx;
-use crate::shared::{self, SharedScreens, call};
+use crate::shared::SharedScreens;
 use crate::widgets::markdown::MarkdownView;
 use crate::widgets::picture::{Framing, Picture, Window};
 use crate::{placeholders, text};
@@ -39,22 +40,23 @@ pub struct PictureRequest {
     pub loaded: Option<Picture>,
 }
 
-/// Fetches a picture, and prepares it for the terminal.
-pub(super) async fn load<P: SharedScreens>(
-    session: &Session,
-    request: PictureRequest,
-    reply: &Reply<P>,
-) -> Result<Picture, Failure> {
-    let PictureRequest { course, material, page, framing, loaded } = request;
-    let window = Window::current();
-    let preparing = if let Some(picture) = loaded {
-        tokio::task::spawn_blocking(move || Ok(picture.reframe(framing, window)))
-    } else {
-        let request = v1::RenderPageRequest { course, material, page, max_width: window.source_width(), max_height: 0 };
-        let png = call(session, request, reply).await?.png;
-        tokio::task::spawn_blocking(move || Picture::decode(&png, framing, window))
-    };
-    preparing.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::local)
+impl Query for PictureRequest {
+    type Output = Picture;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Picture, Error> {
+        let Self { course, material, page, framing, loaded } = self.clone();
+        let window = Window::current();
+        let preparing = if let Some(picture) = loaded {
+            tokio::task::spawn_blocking(move || Ok(picture.reframe(framing, window)))
+        } else {
+            let request =
+                v1::RenderPageRequest { course, material, page, max_width: window.source_width(), max_height: 0 };
+            let png = session.call(request).await?.png;
+            tokio::task::spawn_blocking(move || Picture::decode(&png, framing, window))
+        };
+        preparing.await.map_err(|error| Error::local_file(error.to_string()))?.map_err(Error::local_file)
+    }
 }
 
 /// Returns true if the material is a picture in a format that the server can render.
@@ -64,7 +66,7 @@ pub(super) fn is_picture(material: &v1::Material) -> bool {
 
 /// Loads a Markdown document's pictures from the course's materials, one at a time. Pictures on the web are never
 /// fetched, because the request would reveal the user to the web site.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub struct InlinePictures {
     course: String,
     /// The path of the document, if it is a material.
@@ -74,9 +76,10 @@ pub struct InlinePictures {
     /// The addresses that remain to be loaded. The next one is at the end.
     waiting: Vec<String>,
     materials: Vec<v1::Material>,
-    /// The request in flight, and the address of the picture that it loads. The address is empty for the initial
-    /// request, which lists the course's materials.
-    pending: Option<(RequestId, String)>,
+    library: Ticket<Library>,
+    /// The picture that is being loaded, and its address.
+    picture: Ticket<Picture>,
+    address: String,
 }
 
 impl InlinePictures {
@@ -96,25 +99,23 @@ impl InlinePictures {
                 self.waiting.insert(0, link.target);
             }
         }
-        if self.pending.is_none() && !self.waiting.is_empty() {
+        if !self.is_loading() && !self.waiting.is_empty() {
             course.clone_into(&mut self.course);
-            let list = Effect::List { course: course.into() };
-            self.pending = Some((cx.request_shared(shared::Effect::Material(list)), String::new()));
+            self.library = cx.fetch(Materials::of(course));
         }
     }
 
-    /// Returns true if `request` is the request in flight.
-    pub fn awaits(&self, request: RequestId) -> bool {
-        self.pending.as_ref().is_some_and(|(pending, _)| *pending == request)
+    fn is_loading(&self) -> bool {
+        self.library.is_running() || self.picture.is_running()
     }
 
-    /// Handles the response to the request in flight, and requests the next picture. If a picture fails to load, only
-    /// its text placeholder is shown.
-    pub fn received<P: SharedScreens>(&mut self, message: P::Message, view: &mut MarkdownView, cx: &mut Cx<'_, P>) {
-        let Some((_, address)) = self.pending.take() else { return };
-        match P::into_shared(message) {
-            Some(shared::Message::Material(Message::Listed(Ok(library)))) => self.materials = library.materials,
-            Some(shared::Message::Material(Message::Picture(Ok(picture)))) => view.set_picture(address, picture),
+    /// Takes an answer that has arrived, and requests the next picture. If a picture fails to load, only its text
+    /// placeholder is shown. Call it before [`InlinePictures::load`].
+    pub fn answered<P: SharedScreens>(&mut self, view: &mut MarkdownView, cx: &mut Cx<'_, P>) {
+        match (self.library.take(), self.picture.take()) {
+            (None, None) => return,
+            (Some(Ok(library)), _) => self.materials = library.materials,
+            (_, Some(Ok(picture))) => view.set_picture(std::mem::take(&mut self.address), picture),
             _ => {}
         }
         while let Some(address) = self.waiting.pop() {
@@ -123,7 +124,8 @@ impl InlinePictures {
             {
                 let (course, material) = (self.course.clone(), material.slug.clone());
                 let request = PictureRequest { course, material, page: 1, framing: Framing::Inline, loaded: None };
-                self.pending = Some((cx.request_shared(shared::Effect::Material(Effect::Picture(request))), address));
+                self.picture = cx.fetch(request);
+                self.address = address;
                 return;
             }
         }
@@ -131,13 +133,12 @@ impl InlinePictures {
 }
 
 /// A PDF page or an image file, shown as a picture that fills the reader screen.
-#[derive(Debug)]
 pub(super) struct PagePicture {
     /// The page that the user wants to see, with its zoom and scroll position.
     wanted: PictureRequest,
     /// The request in flight, with its page number and framing. Only one request runs at a time, so that holding down a
     /// key doesn't build up a backlog.
-    pending: Option<(RequestId, u32, Framing)>,
+    pending: Option<(Ticket<Picture>, u32, Framing)>,
     /// The page number, framing and result of the last finished request.
     shown: Option<(u32, Framing, Result<Picture, Failure>)>,
 }
@@ -196,14 +197,17 @@ impl PagePicture {
         let is_shown = self.shown.as_ref().is_some_and(|shown| (shown.0, shown.1) == (page, framing));
         if self.pending.is_none() && !is_shown && Graphics::current() != Graphics::Off {
             let request = PictureRequest { loaded: self.picture().cloned(), ..self.wanted.clone() };
-            self.pending = Some((cx.request_shared(shared::Effect::Material(Effect::Picture(request))), page, framing));
+            self.pending = Some((cx.fetch(request), page, framing));
         }
     }
 
-    pub fn received(&mut self, request: RequestId, answer: Result<Picture, Failure>) {
-        if let Some((_, page, framing)) = self.pending.take_if(|(pending, ..)| *pending == request) {
-            self.shown = Some((page, framing, answer));
-        }
+    /// Takes the picture if it has arrived, and returns whether it could be loaded.
+    pub fn answered(&mut self) -> Option<bool> {
+        let answer = self.pending.as_mut()?.0.take()?;
+        let (_, page, framing) = self.pending.take()?;
+        let is_loaded = answer.is_ok();
+        self.shown = Some((page, framing, answer));
+        Some(is_loaded)
     }
 
     /// Draws the picture below a header that starts with `title`. If the terminal can only show a rough preview, the

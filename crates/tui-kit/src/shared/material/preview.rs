@@ -1,14 +1,16 @@
 //! The first page of the selected material, shown beside the list of materials.
 
+use lectern_cli::courses::material::MaterialPages;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::{Effect, Pages, list};
-use crate::remote::{Failure, RequestId};
+use super::list;
+use crate::operation::Ticket;
+use crate::remote::Failure;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::Cx;
-use crate::shared::{self, SharedScreens};
+use crate::shared::SharedScreens;
 use crate::widgets::markdown;
 use crate::widgets::preview::{Preview, content_width};
 use crate::widgets::reading::flow;
@@ -17,7 +19,7 @@ use crate::{placeholders, text};
 /// Loads and draws the preview. Previewing a material doesn't mark it as read.
 #[derive(Default)]
 pub(super) struct MaterialPreview {
-    pending: Option<(RequestId, v1::Material)>,
+    pending: Option<(Ticket<v1::ReadPagesResponse>, v1::Material)>,
     loaded: Option<(v1::Material, Result<String, Failure>)>,
 }
 
@@ -26,13 +28,15 @@ impl MaterialPreview {
     /// that the user quickly scrolls past aren't loaded.
     pub(super) fn load<P: SharedScreens>(&mut self, course: &str, material: &v1::Material, cx: &mut Cx<'_, P>) {
         if self.pending.is_none() && has_text(material) && self.first_page(material).is_none() {
-            let effect = Effect::Pages { course: course.into(), material: material.slug.clone(), first: 1, count: 1 };
-            self.pending = Some((cx.request_shared(shared::Effect::Material(effect)), material.clone()));
+            let query = MaterialPages { course: course.into(), material: material.slug.clone(), first: 1, count: 1 };
+            self.pending = Some((cx.fetch(query), material.clone()));
         }
     }
 
-    pub(super) fn received(&mut self, request: RequestId, answer: Result<Pages, Failure>) {
-        if let Some((_, material)) = self.pending.take_if(|(pending, _)| *pending == request) {
+    pub(super) fn answered(&mut self) {
+        if let Some(answer) = self.pending.as_mut().and_then(|(ticket, _)| ticket.take())
+            && let Some((_, material)) = self.pending.take()
+        {
             let page = answer.map(|it| it.pages.first().map(|page| text::clean_body(&page.text)).unwrap_or_default());
             self.loaded = Some((material, page));
         }

@@ -6,26 +6,28 @@ use std::marker::PhantomData;
 use std::ops::Range;
 
 use crossterm::event::{MouseEvent, MouseEventKind};
+use lectern_cli::courses::material::MaterialPages;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::pictures::{self, InlinePictures, PagePicture};
-use super::{Effect, LinksScreen, Message, Pages, READER_SCOPE, SHOW_LINKS, Saver, VIEW, list};
+use super::pictures::{InlinePictures, PagePicture};
+use super::{LinksScreen, READER_SCOPE, SHOW_LINKS, Saver, VIEW, list, pictures};
 use crate::action::{Action, BACK, DOWN, FIND, Group, NEXT_MATCH, PREVIOUS_MATCH, REFRESH, Scope, UP};
 use crate::graphics::Graphics;
+use crate::operation::Ticket;
 use crate::program::KitAnswer;
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Tone};
-use crate::shared::{self, SharedScreens};
+use crate::shared::SharedScreens;
 use crate::subject::Subject;
 use crate::widgets::line::LineInput;
 use crate::widgets::markdown::MarkdownView;
 use crate::widgets::reader::{Page, Reader};
 use crate::widgets::reading::flow;
 use crate::widgets::{Outcome, Part};
-use crate::{placeholders, text};
+use crate::{placeholders, shared, text};
 
 /// Go to a page.
 pub const GO_TO_PAGE: Action = Action::new("page", &["#"], "go to page", "Go to a page by its number.");
@@ -94,7 +96,7 @@ pub struct ReaderScreen<P> {
     material: v1::Material,
     text: Text,
     /// The page range of each pending request.
-    pending_pages: BTreeMap<RequestId, Range<u32>>,
+    pending_pages: Vec<(Ticket<v1::ReadPagesResponse>, Range<u32>)>,
     page_input: Option<LineInput>,
     saver: Saver,
     marked_opened: bool,
@@ -128,7 +130,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
             inline_pictures: InlinePictures::within(&material),
             material,
             text,
-            pending_pages: BTreeMap::new(),
+            pending_pages: Vec::new(),
             page_input: None,
             saver: Saver::default(),
             start_page: None,
@@ -174,17 +176,20 @@ impl<P: SharedScreens> ReaderScreen<P> {
         if let Some(pages) = wanted {
             let (first, count) = (pages.start, pages.end - pages.start);
             let (course, material) = (self.course.clone(), self.material.slug.clone());
-            let effect = Effect::Pages { course, material, first, count };
-            let request = cx.request_shared(shared::Effect::Material(effect));
-            self.pending_pages.insert(request, pages);
+            self.pending_pages.push((cx.fetch(MaterialPages { course, material, first, count }), pages));
         }
     }
 
-    fn on_pages_loaded(&mut self, requested: Range<u32>, answer: Result<Pages, Failure>, cx: &mut Cx<'_, P>) {
+    fn on_pages_loaded(
+        &mut self,
+        requested: Range<u32>,
+        answer: Result<v1::ReadPagesResponse, Failure>,
+        cx: &mut Cx<'_, P>,
+    ) {
         let succeeded = answer.is_ok();
         match (&mut self.text, answer) {
             (Text::Paged(reader), Ok(answer)) => {
-                reader.set_total(answer.total);
+                reader.set_total(answer.total_pages);
                 if let Some(page) = self.start_page.take() {
                     reader.go_to_page(page);
                 }
@@ -203,11 +208,11 @@ impl<P: SharedScreens> ReaderScreen<P> {
                 reader.mark_failed(requested, &Failure { message, advice: String::new(), ..failure });
             }
             (Text::Markdown { view, pages, total, failure }, Ok(answer)) => {
-                *total = Some(answer.total);
+                *total = Some(answer.total_pages);
                 *failure = None;
                 // Store missing pages as empty, so that they aren't requested forever.
                 pages.extend(
-                    requested.take_while(|number| *number <= answer.total).map(|number| (number, String::new())),
+                    requested.take_while(|number| *number <= answer.total_pages).map(|number| (number, String::new())),
                 );
                 pages.extend(answer.pages.into_iter().map(|page| (page.number, page.text)));
                 // Join the pages without a blank line, which would break a formula or table that spans two pages.
@@ -236,8 +241,7 @@ impl<P: SharedScreens> ReaderScreen<P> {
     fn mark_opened(&mut self, cx: &mut Cx<'_, P>) {
         if !std::mem::replace(&mut self.marked_opened, true) {
             let (course, material) = (self.course.clone(), self.material.slug.clone());
-            let effect = Effect::MarkOpened { key: lectern_client::new_key(), course, material };
-            cx.request_shared(shared::Effect::Material(effect));
+            cx.try_quietly(v1::MarkOpenedRequest { course, material });
         }
     }
 
@@ -440,29 +444,26 @@ impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
         self.fetch(cx);
     }
 
-    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        if let Text::Markdown { view, .. } = &mut self.text
-            && self.inline_pictures.awaits(request)
-        {
-            return self.inline_pictures.received(message, view, cx);
+    fn answered(&mut self, cx: &mut Cx<'_, P>) {
+        if let Text::Markdown { view, .. } = &mut self.text {
+            self.inline_pictures.answered(view, cx);
         }
-        let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
-        match message {
-            Message::Picture(answer) => {
-                if answer.is_ok() {
-                    self.mark_opened(cx);
-                }
-                if let Some(picture) = &mut self.picture {
-                    picture.received(request, answer);
-                }
-                self.fetch(cx);
+        if let Some(is_loaded) = self.picture.as_mut().and_then(PagePicture::answered) {
+            if is_loaded {
+                self.mark_opened(cx);
             }
-            Message::Pages(answer) => {
-                if let Some(requested) = self.pending_pages.remove(&request) {
-                    self.on_pages_loaded(requested, answer, cx);
-                }
-            }
-            message => self.saver.received(request, message, cx),
+            self.fetch(cx);
+        }
+        let mut pending = self.pending_pages.iter_mut().enumerate();
+        if let Some((at, answer)) = pending.find_map(|(at, (ticket, _))| Some((at, ticket.take()?))) {
+            let (_, requested) = self.pending_pages.remove(at);
+            self.on_pages_loaded(requested, answer, cx);
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        if let Some(shared::Message::Material(message)) = P::into_shared(message) {
+            self.saver.received(request, message, cx);
         }
     }
 

@@ -14,10 +14,10 @@ use crate::program::KitAnswer;
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::screen::{Confirm, Cx, KitWork, Tone};
-use crate::shared::{self, SharedScreens};
+use crate::shared::SharedScreens;
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
-use crate::{placeholders, text};
+use crate::{placeholders, shared, text};
 
 /// Save the file.
 pub const SAVE: Action =
@@ -137,7 +137,6 @@ impl Saver {
                 self.download = None;
                 cx.toast(Tone::Bad, error);
             }
-            Message::Listed(_) | Message::Pages(_) | Message::Picture(_) | Message::Opened(_) => {}
         }
     }
 

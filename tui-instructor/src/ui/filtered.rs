@@ -1,0 +1,59 @@
+//! Adds the section filter to a list of the shared screens.
+
+use lectern_cli::courses::section::InSection;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::widgets::preview::Preview;
+
+use super::section_filter::SectionFilter;
+use crate::app::{Cx, Instructor, Model, Rows};
+
+/// The listing `L` with a section filter. It passes on only the hooks that threads and announcements use.
+pub struct Filtered<L: Listing<Instructor>> {
+    listing: L,
+    filter: SectionFilter<L::Row>,
+}
+
+impl<L: Listing<Instructor, Row: InSection>> Filtered<L> {
+    /// Creates the list for the course with this slug.
+    pub fn new(listing: L, course: &str) -> Self {
+        Self { listing, filter: SectionFilter::new(course) }
+    }
+}
+
+impl<L: Listing<Instructor>> Listing<Instructor> for Filtered<L> {
+    type Row = L::Row;
+    type Query = L::Query;
+
+    const ROW_ACTIONS: &'static [Action] = L::ROW_ACTIONS;
+    const NO_SELECTION_MESSAGE: &'static str = L::NO_SELECTION_MESSAGE;
+
+    fn scope(&self) -> &'static Scope {
+        self.listing.scope()
+    }
+
+    fn list(&self) -> Rows<Self> {
+        self.listing.list()
+    }
+
+    fn title(&self) -> String {
+        self.listing.title()
+    }
+
+    fn heading(&self, rows: &Rows<Self>) -> String {
+        self.filter.heading(&self.listing.heading(rows))
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
+        self.filter.act(action, rows.table_mut(), cx) || self.listing.act(action, rows, cx)
+    }
+
+    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
+        self.filter.answered(rows.table_mut(), cx);
+    }
+
+    fn preview(&self, row: &L::Row, model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
+        self.listing.preview(row, model, width, ctx)
+    }
+}

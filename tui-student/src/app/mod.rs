@@ -1,0 +1,16 @@
+//! What joins the features into one program: its subcommands, keys, finder and shared state.
+
+pub mod cli;
+pub mod course_screen;
+pub mod dispatch;
+pub mod effects;
+pub mod guest;
+pub mod keys;
+pub mod model;
+pub mod open;
+pub mod places;
+pub mod program;
+pub mod tasks;
+
+/// The table of the listing `L`.
+pub type Rows<L> = lectern_tui_kit::list_screen::Rows<program::Student, L>;

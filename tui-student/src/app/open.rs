@@ -1,0 +1,34 @@
+//! Opens the screens of later features for earlier ones, which can't import them without a cycle.
+
+use lectern_tui_kit::screen::Cx;
+
+use super::course_screen::Course;
+use super::model::AssignmentRef;
+use super::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::submit::screen::SubmitScreen;
+
+/// Opens a course's announcements.
+pub fn announcements(course: &str, cx: &mut Cx<'_, Student>) {
+    cx.push(Course::announcements(course));
+}
+
+/// Opens an assignment.
+pub fn assignment(assignment_ref: AssignmentRef, cx: &mut Cx<'_, Student>) {
+    cx.push(AssignmentScreen::new(assignment_ref));
+}
+
+/// Opens a course.
+pub fn course(course: &str, cx: &mut Cx<'_, Student>) {
+    cx.push(Course::new(course));
+}
+
+/// Opens a course's materials.
+pub fn materials(course: &str, cx: &mut Cx<'_, Student>) {
+    cx.push(Course::materials(course));
+}
+
+/// Opens the review of a text before it is submitted.
+pub fn review(assignment_ref: AssignmentRef, text: String, cx: &mut Cx<'_, Student>) {
+    cx.push(SubmitScreen::new(assignment_ref, text, Vec::new()));
+}

@@ -1,0 +1,232 @@
+//! Connects the student program to `lectern_tui_kit` by implementing its `Program` and `SharedScreens` traits.
+
+use lectern_cli::coursework::submission::explain_still_counts;
+use lectern_client::{Dirs, WatchItem};
+use lectern_proto::v1;
+use lectern_session::guest;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::place::{Place, Task};
+use lectern_tui_kit::program::{Dockable, Program, Reply};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::screen::{Cx, Tone};
+use lectern_tui_kit::shared::discussion::Role;
+use lectern_tui_kit::shared::{SharedScreens, account};
+use lectern_tui_kit::{placeholders, shared};
+
+use super::keys::{NOT_FOR_GUESTS, SCOPES};
+use crate::app::effects::{Effect, Env, Message};
+use crate::app::model::{AssignmentRef, Model, stale_home};
+use crate::app::{effects, places};
+use crate::assignments::screen::AssignmentScreen;
+use crate::chat::Chat;
+use crate::chat::keys::CHAT_SCOPE;
+use crate::drafts;
+use crate::grades::screen::GradeScreen;
+use crate::home::screen::Home;
+use crate::submit::sending::{AcceptedAttempt, SubmitResult};
+use crate::ui::keys::CHAT;
+use crate::ui::labels;
+
+/// The full-screen student program.
+#[derive(Debug)]
+pub struct Student;
+
+impl Program for Student {
+    type Model = Model;
+    type Effect = Effect;
+    type Message = Message;
+    type Env = Env;
+
+    const NAME: &'static str = "lectern-student";
+    const SCOPES: &'static [Scope] = SCOPES;
+    const GATHERS_CHANGES: bool = true;
+    const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = NOT_FOR_GUESTS;
+
+    fn dock(model: &Model) -> Option<Dockable<Self>> {
+        model.account.signed_in.then_some(Dockable {
+            scope: &CHAT_SCOPE,
+            toggle: &CHAT,
+            create: || Box::new(Chat::new()),
+        })
+    }
+
+    async fn perform(env: Env, effect: Effect, reply: Reply<Self>) {
+        effects::perform(&env, effect, &reply).await;
+    }
+
+    fn is_change(effect: &Effect) -> bool {
+        effects::is_change(effect)
+    }
+
+    fn received(request: RequestId, message: Message, cx: &mut Cx<'_, Self>) {
+        match message {
+            Message::Shared(message) => shared::received(&message, cx),
+            // Report a submission whose screen has since been closed.
+            Message::HandedIn { place: assignment_ref, outcome } => {
+                cx.model.sending.remove(&assignment_ref);
+                match outcome {
+                    Ok(SubmitResult::Submission(stored)) => {
+                        let AcceptedAttempt { submission, counted, .. } = &*stored;
+                        let submitted = format!("Submitted {assignment_ref}, attempt {}.", submission.attempt);
+                        if counted.attempt == submission.attempt {
+                            cx.toast(Tone::Good, submitted);
+                        } else {
+                            cx.toast(Tone::Plain, format!("{submitted} {}", explain_still_counts(submission, counted)));
+                        }
+                    }
+                    Ok(SubmitResult::LateWorkRequest) => {
+                        cx.toast(
+                            Tone::Plain,
+                            format!("{assignment_ref} is NOT submitted: {}", labels::KEPT_AS_REQUEST),
+                        );
+                    }
+                    Err(failure) => {
+                        cx.toast(
+                            Tone::Bad,
+                            format!("{assignment_ref} was not submitted: {}", placeholders::failure_message(&failure)),
+                        );
+                    }
+                }
+            }
+            Message::Queued(Ok(queued)) => {
+                if let Some(assignment_ref) =
+                    queued.iter().find(|assignment_ref| !cx.model.queued.contains(assignment_ref))
+                {
+                    cx.toast(Tone::Bad, format!("{assignment_ref} {}", labels::QUEUED));
+                }
+                cx.model.queued = queued;
+            }
+            Message::Queued(Err(failure)) => {
+                cx.toast(
+                    Tone::Bad,
+                    format!("Could not read your queued work: {}", placeholders::failure_message(&failure)),
+                );
+            }
+            Message::Kept(Err(failure)) => {
+                cx.toast(
+                    Tone::Bad,
+                    format!("The draft is not saved on this machine: {}", placeholders::failure_message(&failure)),
+                );
+            }
+            Message::DraftSaved(Err(failure)) => {
+                let why = placeholders::failure_message(&failure);
+                let state = if guest::is_on() { "NOT saved" } else { "saved on this machine, but not on the server" };
+                cx.toast(Tone::Bad, format!("The draft is {state}: {why}"));
+            }
+            // The quiz screen has closed, so its save is handled here. If a newer answer to the same question was
+            // waiting for this save, send that answer now.
+            Message::AnswerSaved(Ok(saved)) => {
+                if let Some(mut next) = cx.model.next_answers.remove(&request) {
+                    if let Effect::SaveAnswer { base, .. } = &mut next {
+                        *base = saved.revision;
+                    }
+                    cx.run(next);
+                }
+            }
+            Message::AnswerSaved(Err(failure)) => {
+                cx.toast(Tone::Bad, format!("An answer was not saved: {}", placeholders::failure_message(&failure)));
+            }
+            Message::QuizFinished(Err(failure)) => {
+                cx.toast(
+                    Tone::Bad,
+                    format!("The attempt was not submitted: {}", placeholders::failure_message(&failure)),
+                );
+            }
+            Message::QuizStarted(Ok(_)) => {
+                cx.toast(Tone::Bad, "The quiz you left has started, and its time is running. Open it to continue.");
+            }
+            _ => {}
+        }
+    }
+
+    fn changed(change: &WatchItem, cx: &mut Cx<'_, Self>) {
+        stale_home::changed(change, cx.model);
+    }
+
+    fn has_saved_draft(dirs: &Dirs, text: &str) -> bool {
+        drafts::contains_text(dirs, text)
+    }
+
+    fn tasks(model: &Model) -> &'static [Task<Self>] {
+        if model.account.signed_in { crate::app::tasks::TASKS } else { &[] }
+    }
+
+    fn places(model: &Model) -> Vec<Place> {
+        places::all(model)
+    }
+
+    fn finder_opened(cx: &mut Cx<'_, Self>) {
+        stale_home::refresh(cx);
+        places::load(cx);
+    }
+
+    fn place_selected(place: &Place, cx: &mut Cx<'_, Self>) {
+        places::load_preview(place, cx);
+    }
+
+    fn preview(model: &Model, place: &Place) -> Option<String> {
+        places::preview(place, model)
+    }
+
+    fn visit(place: &Place, cx: &mut Cx<'_, Self>) {
+        places::visit(place, cx);
+    }
+
+    fn headline(model: &Model) -> String {
+        if model.account.signed_in { model.account.username.clone() } else { String::new() }
+    }
+}
+
+impl SharedScreens for Student {
+    const ROLE: Role = Role::Student;
+
+    fn session(env: &Env) -> &lectern_session::Session {
+        env.session()
+    }
+
+    fn course_id<'a>(model: &'a Model, slug: &str) -> Option<&'a str> {
+        model.course_id(slug)
+    }
+
+    fn effect(effect: shared::Effect) -> Effect {
+        Effect::Shared(effect)
+    }
+
+    fn message(message: shared::Message) -> Message {
+        Message::Shared(message)
+    }
+
+    fn into_shared(message: Message) -> Option<shared::Message> {
+        match message {
+            Message::Shared(message) => Some(message),
+            _ => None,
+        }
+    }
+
+    fn account(model: &mut Model) -> &mut account::State {
+        &mut model.account
+    }
+
+    fn signed_in(cx: &mut Cx<'_, Self>, _user: v1::User) {
+        // Discard the cached data, which belongs to the previous user.
+        *cx.model = Model { account: cx.model.account.clone(), ..Model::default() };
+        cx.reset(Home::default());
+    }
+
+    fn signed_in_again(cx: &mut Cx<'_, Self>) {
+        cx.run(Effect::Follow);
+        cx.run(Effect::SendQueued { username: cx.model.account.username.clone() });
+    }
+
+    fn open_grade(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
+        cx.push(GradeScreen::new(AssignmentRef::new(course, assignment)));
+    }
+
+    fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
+        cx.push(AssignmentScreen::new(AssignmentRef::new(course, assignment)));
+    }
+
+    fn open_syllabus(cx: &mut Cx<'_, Self>, course: &str) {
+        cx.push(crate::courses::syllabus::SyllabusScreen::new(course));
+    }
+}

@@ -1,0 +1,16 @@
+//! The `assignment list`, `show` and `fetch` subcommands.
+
+use lectern_cli::coursework::{assignment, transfer};
+use lectern_session::{Result, Session};
+
+use super::args::AssignmentCommand;
+
+pub async fn run(command: AssignmentCommand, session: &Session) -> Result<()> {
+    match command {
+        AssignmentCommand::Read(command) => assignment::read(&command, session).await,
+        AssignmentCommand::Fetch { assignment, into } => {
+            let found = assignment::get(&assignment, session).await?;
+            transfer::save_files(&found.attachments, &into, session).await
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{
+    Action, FIND, Group, LIST, NEXT_MATCH, OPEN, PANEL_KEYS, PREVIOUS_MATCH, READER_MOVES, Scope,
+};
+use lectern_tui_kit::shared::material;
+
+use crate::ui::keys::{MORE_TIME, START, TABS, TESTS};
+
+/// Opens the draft editor.
+pub const WRITE: Action = Action::new("write", &["e"], "write", "Write your answer as a draft.").in_bar();
+/// Opens the file picker to choose files to submit.
+pub const PICK_FILES: Action =
+    Action::new("files", &["f"], "submit files", "Choose files or a directory to submit.").in_bar();
+/// Asks a question about the assignment.
+pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question about this assignment.").in_bar();
+/// Moves the focus between the assignment's text and its list of attempts and files.
+pub const SWITCH_FOCUS: Action = Action::new(
+    "switch",
+    &["tab", "shift-tab"],
+    "next panel",
+    "Switch between the text and the list of attempts and files.",
+);
+/// Cancels an unfinished upload.
+pub const WITHDRAW: Action = Action::new("withdraw", &["x"], "withdraw", "Cancel an unfinished upload.");
+/// Chooses the selected attempt as the one that counts for the grade.
+pub const CHOOSE_ATTEMPT: Action = Action::new(
+    "choose",
+    &["*"],
+    "make it count",
+    "Make the selected attempt count instead of your latest on-time attempt.",
+);
+/// Opens the teams screen for the assignment.
+pub const TEAM: Action = Action::new("team", &["M"], "team", "Show your team, or join one.");
+/// Opens the grade and its feedback.
+pub const FEEDBACK: Action =
+    Action::new("feedback", &["v"], "feedback", "View the grade, the rubric and the comments on your work.").in_bar();
+/// The actions on the assignment screen.
+pub const ASSIGNMENT: Group = Group {
+    name: "assignment",
+    title: "An assignment",
+    actions: &[
+        FEEDBACK,
+        WRITE,
+        PICK_FILES,
+        TESTS,
+        START,
+        OPEN,
+        SWITCH_FOCUS,
+        ASK,
+        TEAM,
+        MORE_TIME,
+        CHOOSE_ATTEMPT,
+        WITHDRAW,
+        FIND,
+        NEXT_MATCH,
+        PREVIOUS_MATCH,
+    ],
+};
+/// A course's assignments tab.
+pub const ASSIGNMENTS_SCOPE: Scope =
+    Scope { name: "assignments", title: "Course: assignments", groups: &[&TABS, &LIST] };
+
+/// The screen that shows one assignment.
+pub const ASSIGNMENT_SCOPE: Scope = Scope {
+    name: "assignment",
+    title: "Assignment",
+    groups: &[&ASSIGNMENT, &material::LINKS, &material::FILES, &PANEL_KEYS, &READER_MOVES],
+};

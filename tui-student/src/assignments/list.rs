@@ -1,0 +1,126 @@
+//! The Assignments tab of the course screen.
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::markdown;
+use lectern_tui_kit::widgets::preview::Preview;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use ratatui::text::Line;
+
+use super::keys::ASSIGNMENTS_SCOPE;
+use crate::app::Rows;
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::courses::AssignmentList;
+use crate::quizzes::screen::QuizScreen;
+use crate::ui::labels;
+
+/// Lists the assignments of a course.
+pub struct Assignments {
+    course: String,
+}
+
+impl Assignments {
+    /// Creates the list for the course with this slug.
+    pub fn new(course: &str) -> Self {
+        Self { course: course.into() }
+    }
+}
+
+impl Listing<Student> for Assignments {
+    type Row = v1::Assignment;
+    type Query = AssignmentList;
+
+    const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
+    const MIN_LIST_WIDTH: u16 = 78;
+
+    fn scope(&self) -> &'static Scope {
+        &ASSIGNMENTS_SCOPE
+    }
+
+    fn list(&self) -> Rows<Self> {
+        let by_date = |all: &Vec<v1::Assignment>| {
+            let mut all = all.clone();
+            all.sort_by_key(|assignment| labels::due_or_closing_date(assignment).unwrap_or(i64::MAX));
+            all
+        };
+        LiveTable::with_rows(AssignmentList(self.course.clone()), table(), "the assignments", by_date)
+    }
+
+    fn title(&self) -> String {
+        "assignments".into()
+    }
+
+    fn heading(&self, _rows: &Rows<Self>) -> String {
+        "Assignments".into()
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) -> bool {
+        let Some(assignment) = rows.selected().filter(|_| *action == OPEN) else { return false };
+        let assignment_ref = AssignmentRef::new(&self.course, &assignment.slug);
+        if lectern_cli::quizzes::quiz::is_quiz(assignment) {
+            cx.push(QuizScreen::new(assignment_ref));
+        } else {
+            cx.push(AssignmentScreen::new(assignment_ref));
+        }
+        true
+    }
+
+    fn cached(&self, model: &Model) -> Option<Vec<v1::Assignment>> {
+        model.assignments.get(&self.course).cloned()
+    }
+
+    fn store_in_cache(&self, list: &Vec<v1::Assignment>, model: &mut Model) {
+        model.assignments.insert(self.course.clone(), list.clone());
+    }
+
+    fn preview(&self, it: &v1::Assignment, _model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
+        let settings = it.settings.clone().unwrap_or_default();
+        let points = lectern_text::with_points(settings.points_possible);
+        let accepts = format!("accepts {}", labels::accepted(&settings));
+        let mut lines =
+            ctx.facts([Line::raw(points), Line::raw(accepts), labels::assignment_status(it, ctx).into()], width);
+        lines.extend(ctx.facts(labels::dates(it, ctx), width));
+        lines.push(Line::default());
+        if it.content_hidden {
+            lines.extend(text::wrapped(labels::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
+        }
+        lines.extend(markdown::lines(&settings.description, width, ctx));
+        Some(Preview { title: settings.title, lines })
+    }
+
+    fn wakes_at(&self, rows: &Rows<Self>, now_ms: i64) -> Option<i64> {
+        let dates = rows.table().rows().iter().filter_map(labels::due_or_closing_date);
+        dates.map(|due| text::relative_time_changes_at(due, now_ms)).min()
+    }
+}
+
+fn table() -> Table<v1::Assignment> {
+    let due = |assignment: &v1::Assignment, ctx: &RenderContext| {
+        let done = assignment.mine.as_ref().is_some_and(labels::is_done);
+        let due = labels::due_or_closing_date(assignment);
+        Line::styled(labels::short_due(due, ctx), labels::due_style(due, done, ctx))
+    };
+    let title = |assignment: &v1::Assignment, _: &RenderContext| {
+        Line::raw(assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default())
+    };
+    let columns = vec![
+        Column::new("title", Width::Fill(1), title).min_width(30),
+        Column::new("name", Width::Fixed(8), |it: &v1::Assignment, ctx| Line::styled(it.slug.clone(), ctx.theme.dim))
+            .drop_order(3)
+            .sorted_by(|a, b| a.slug.cmp(&b.slug)),
+        Column::new("due", Width::Fixed(10), due).right().drop_order(2).sorted_by(|a, b| {
+            labels::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&labels::due_or_closing_date(b).unwrap_or(i64::MAX))
+        }),
+        Column::new("state", Width::Fixed(16), |assignment: &v1::Assignment, ctx| {
+            Line::from(labels::assignment_status(assignment, ctx))
+        }),
+    ];
+    Table::new(columns, |assignment| assignment.slug.clone(), "This course has no assignments yet.")
+}

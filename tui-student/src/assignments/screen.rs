@@ -1,0 +1,675 @@
+//! The assignment screen, which shows an assignment's instructions and dates, and the student's submissions.
+
+use crossterm::event::{MouseEvent, MouseEventKind};
+use lectern_cli::coursework::submission::explain_counted_attempt;
+use lectern_cli::grading::rubric;
+use lectern_cli::quizzes::quiz::is_quiz;
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, Scope, TOP, panel_index};
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
+use lectern_tui_kit::program::{KitAnswer, concerns};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::shared::check;
+use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
+use lectern_tui_kit::shared::material::{InlinePictures, LinksScreen, SHOW_LINKS, Saver};
+use lectern_tui_kit::subject::Subject;
+use lectern_tui_kit::widgets::markdown::MarkdownView;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::{placeholders, shared, text};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::keys::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, FEEDBACK, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE};
+use crate::app::effects::Message;
+use crate::app::model::stale_home::mark_read;
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Student;
+use crate::checks::poller::CheckPoller;
+use crate::courses::{AssignmentDetails, SavedAssignment};
+use crate::drafts::screen::Draft;
+use crate::extensions::screen::MoreTimeScreen;
+use crate::grades::screen::GradeScreen;
+use crate::quizzes::screen::QuizScreen;
+use crate::submissions::screen::Attempt;
+use crate::submissions::{Attempts, MyAttempts};
+use crate::submit::files::{AfterPick, FilesScreen};
+use crate::teams::screen::TeamSignUp;
+use crate::ui::keys::{MORE_TIME, START, TESTS};
+use crate::ui::layout::split_at;
+use crate::ui::{header, labels};
+use crate::workbench::screen::Workbench;
+use crate::{extensions, submissions};
+
+/// The maximum number of test result lines shown above the description. The workbench shows them all.
+const MAX_TEST_LINES: usize = 3;
+/// The minimum width for showing the list beside the description.
+const MIN_SPLIT_WIDTH: u16 = 150;
+
+/// A row in the list of attempts and files.
+#[derive(Clone, Debug)]
+enum Item {
+    /// The posted score and the possible points.
+    Grade(i64, i64),
+    Attempt {
+        submission: Box<v1::Submission>,
+        /// Whether this is the attempt that counts. False if there is only one attempt.
+        counts: bool,
+    },
+    /// The results of automatic tests for the latest attempt.
+    Check(Box<v1::Check>),
+    Pledge(v1::Pledge),
+    Request(Box<v1::ExtensionRequest>),
+    Attachment(v1::FileRef),
+}
+
+/// Shows an assignment's description above a list of its attempts and files.
+pub struct AssignmentScreen {
+    assignment_ref: AssignmentRef,
+    assignment: Live<AssignmentDetails>,
+    /// The copy on this machine, which is shown until the server answers.
+    saved_copy: Ticket<Option<v1::Assignment>>,
+    attempts: Live<MyAttempts>,
+    check: CheckPoller,
+    description: MarkdownView,
+    pictures: InlinePictures,
+    items: Table<Item>,
+    /// Whether the list has keyboard focus. If false, the description has it.
+    list_focused: bool,
+    saver: Saver,
+}
+
+impl AssignmentScreen {
+    /// Creates the screen. The assignment is loaded when the screen opens.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
+        Self {
+            assignment: Live::new(AssignmentDetails(assignment_ref.clone())),
+            saved_copy: Ticket::default(),
+            attempts: Live::new(MyAttempts(assignment_ref.clone())),
+            assignment_ref,
+            check: CheckPoller::default(),
+            description: MarkdownView::with_links(),
+            pictures: InlinePictures::default(),
+            items: table(),
+            list_focused: false,
+            saver: Saver::default(),
+        }
+    }
+
+    fn reload(&mut self) {
+        self.assignment.reload();
+        self.attempts.reload();
+    }
+
+    fn assignment(&self) -> Option<&v1::Assignment> {
+        self.assignment.value().map(|(assignment, _)| assignment)
+    }
+
+    /// Shows the copy on this machine, unless the server's assignment is shown already.
+    fn show_saved_copy(&mut self, saved: v1::Assignment, cx: &mut Cx<'_, Student>) {
+        if self.assignment().is_some() || is_quiz(&saved) {
+            return;
+        }
+        if self.assignment.remote().failure().is_some() {
+            // Showing the copy clears the error, so find out whether it still applies.
+            self.assignment.reload();
+        }
+        cx.model.update_assignment(&self.assignment_ref, &saved);
+        self.assignment.put((saved, cx.now_ms));
+    }
+
+    /// Requests the latest automatic test results, if the assignment has tests and the student has submitted.
+    fn load_check(&mut self) {
+        let has_tests = self.assignment().is_some_and(|assignment| assignment.has_checker);
+        if has_tests && self.attempts.value().is_some_and(|known| !known.attempts.is_empty()) {
+            self.check.load(&self.assignment_ref);
+        }
+    }
+
+    fn settings(&self) -> Option<&v1::AssignmentSettings> {
+        self.assignment()?.settings.as_ref()
+    }
+
+    fn score(&self) -> Option<i64> {
+        self.assignment()?.mine?.score
+    }
+
+    /// Rebuilds the description and the list from the loaded data.
+    fn rebuild(&mut self) {
+        if let Some(settings) = self.settings().cloned() {
+            let takes_files = labels::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
+            let hint = match (labels::text_not_accepted_message(&settings), takes_files) {
+                (None, true) if lectern_session::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
+                (Some(_), true) if lectern_session::guest::is_on() => " To send files: ssh me@HOST submit",
+                (None, true) => " Press e to write, or f to choose files.",
+                (None, false) => " Press e to write.",
+                (Some(_), true) => " Press f to choose files.",
+                (Some(_), false) => "",
+            };
+            self.items.set_empty_message(&format!("No submissions yet.{hint}"));
+            let mut description = settings.description;
+            if let Some(grading_rubric) = self.assignment().and_then(|it| it.rubric.as_ref()) {
+                description = format!("{description}\n\n{}", rubric::to_markdown(grading_rubric));
+            }
+            self.description.set(description.trim_start());
+        }
+        let known = self.attempts.value().cloned().unwrap_or_default();
+        let attachments = self.assignment().map(|it| it.attachments.clone()).unwrap_or_default();
+        let possible = self.settings().map_or(0, |settings| settings.points_possible);
+        let grade = self.score().map(|score| Item::Grade(score, possible));
+        let mut items: Vec<Item> = grade.into_iter().chain(known.pledges.into_iter().map(Item::Pledge)).collect();
+        // List the latest attempt first, since students usually want that one.
+        let several = known.attempts.len() > 1;
+        let mut attempts = known.attempts.into_iter().rev().map(|attempt| {
+            let counts = several && attempt.attempt == known.counted.attempt;
+            Item::Attempt { submission: Box::new(attempt), counts }
+        });
+        items.extend(attempts.next());
+        items.extend(self.check.value().map(|check| Item::Check(Box::new(check.clone()))));
+        items.extend(attempts);
+        items.extend(known.requests.into_iter().map(|request| Item::Request(Box::new(request))));
+        items.extend(attachments.into_iter().map(Item::Attachment));
+        self.items.set_rows(items);
+        if !self.list_focused {
+            // The user hasn't selected a row yet, so select the first row, which is the latest attempt.
+            self.items.act(&TOP);
+        }
+    }
+
+    fn file(&self) -> Option<&v1::FileRef> {
+        match self.items.selected() {
+            Some(Item::Attachment(file)) => Some(file),
+            _ => None,
+        }
+    }
+
+    fn open(&mut self, cx: &mut Cx<'_, Student>) {
+        if !self.list_focused {
+            self.list_focused = true;
+            return;
+        }
+        match self.items.selected() {
+            Some(Item::Attempt { submission, .. }) => {
+                cx.push(Attempt::new(self.assignment_ref.clone(), (**submission).clone()));
+            }
+            Some(Item::Check(check)) => cx.push(Workbench::for_check(self.assignment_ref.clone(), (**check).clone())),
+            Some(Item::Grade(..)) => cx.push(GradeScreen::new(self.assignment_ref.clone())),
+            Some(Item::Attachment(file)) => self.saver.ask(file, cx),
+            Some(Item::Pledge(_)) => {
+                cx.toast(Tone::Plain, "This upload is unfinished. Submit the same files again to continue it.");
+            }
+            Some(Item::Request(request)) => cx.toast(Tone::Plain, late_work_message(request)),
+            None => {}
+        }
+    }
+
+    fn ask_to_choose(&self, cx: &mut Cx<'_, Student>) {
+        let Some(Item::Attempt { submission, .. }) = self.items.selected() else { return };
+        let late = if submission.late { "It is late. " } else { "" };
+        let question = Confirm {
+            question: format!("Make attempt {} of {} count?", submission.attempt, self.assignment_ref),
+            consequence: format!("{late}All attempts are kept. You can choose again."),
+            yes: "make it count".into(),
+        };
+        let job = Job::change(submissions::choose(self.assignment_ref.clone(), submission.attempt), |chosen, cx| {
+            cx.toast(Tone::Good, explain_counted_attempt(&chosen.counted.unwrap_or_default(), "you"));
+        });
+        cx.start(job.confirm(question).failing("No attempt was chosen"));
+    }
+
+    /// If the student can't write text or pick files right now, returns the reason.
+    fn submit_disabled_reason(&self, action: &Action, model: &Model) -> Option<String> {
+        let settings = self.settings()?;
+        let takes_files = labels::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
+        match *action {
+            WRITE => labels::text_not_accepted_message(settings),
+            PICK_FILES if !takes_files => {
+                Some(format!("This assignment accepts {}, not files.", labels::accepted(settings)))
+            }
+            PICK_FILES if model.sending.contains(&self.assignment_ref) => Some("Still submitting.".into()),
+            PICK_FILES => {
+                let mine = self.assignment()?.mine?;
+                labels::no_attempts_left_message(mine.attempts_used, mine.allowed_attempts)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the name of the assignment's team set, or an empty string for individual work.
+    fn team_set(&self) -> String {
+        self.assignment().map(|assignment| assignment.team_set.clone()).unwrap_or_default()
+    }
+
+    /// Builds the header: title, points, dates, late penalty, status, test results and team.
+    fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let Some(assignment) = self.assignment() else { return Vec::new() };
+        let settings = assignment.settings.clone().unwrap_or_default();
+        let max_lines = header::max_lines_per_group(area);
+        let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).into_iter().take(max_lines);
+        let points = Span::styled(lectern_text::with_points(settings.points_possible), theme.dim);
+        let mut lines: Vec<Line<'static>> =
+            lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
+        lines.extend(lay_out(labels::dates(assignment, ctx)));
+        if let Some(cost) = labels::late_penalty(assignment) {
+            lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
+        }
+        if let Some(admission) = &assignment.admission {
+            let (label, style) = (
+                lectern_cli::grading::course_grade::admission(admission),
+                if admission.admitted { theme.dim } else { theme.warn },
+            );
+            lines.extend(text::wrapped(&label, area.width, style).take(max_lines));
+        }
+        for notice in lectern_cli::deadlines::late_rule::retake_notice(assignment)
+            .into_iter()
+            .chain(extensions::screen::request_status(assignment))
+        {
+            lines.extend(text::wrapped(&notice, area.width, theme.info).take(max_lines));
+        }
+        lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
+        if let Some(found) = self.check.value() {
+            lines.push(Line::from(check::status(found, ctx)));
+            if area.height > header::MAX_COMPACT_HEIGHT {
+                lines.extend(check::tests(found, area.width, MAX_TEST_LINES, ctx));
+            }
+        }
+        if !assignment.team_set.is_empty() {
+            let team_line = match &assignment.team {
+                Some(team) => format!("{}: {}", team.name, lectern_cli::courses::team::members(team)),
+                None => format!("This is team work ({}). Press M to join a team.", assignment.team_set),
+            };
+            lines.push(Line::styled(text::clean(&team_line), theme.info));
+        }
+        lines
+    }
+
+    /// Returns the submission status, the number of attempts used, and the accepted submission types.
+    fn status_spans(
+        &self,
+        assignment: &v1::Assignment,
+        settings: &v1::AssignmentSettings,
+        model: &Model,
+        ctx: &RenderContext,
+    ) -> Vec<Span<'static>> {
+        let theme = ctx.theme;
+        let mine = assignment.mine.unwrap_or_default();
+        let state = if model.queued.contains(&self.assignment_ref) {
+            Span::styled("queued here, NOT submitted", theme.bad)
+        } else if model.sending.contains(&self.assignment_ref) {
+            Span::styled("being submitted", theme.info)
+        } else {
+            // Leave the test results out of the status, because the header shows them on a separate line.
+            let is_failing = mine.tests.as_ref().is_some_and(lectern_cli::checks::check::is_failing);
+            let mine = Some(v1::MySubmissionState { tests: None, ..mine });
+            let status = labels::assignment_status(&v1::Assignment { mine, ..assignment.clone() }, ctx);
+            if is_failing { status.style(theme.warn) } else { status }
+        };
+        let used = match mine.allowed_attempts {
+            0 => text::count(mine.attempts_used, "attempt"),
+            allowed => format!("{} of {}", mine.attempts_used, text::count(allowed, "attempt")),
+        };
+        let takes = format!("accepts {}", labels::accepted(settings));
+        vec![state, Span::styled(used, theme.dim), Span::styled(takes, theme.dim)]
+    }
+
+    fn view_list(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
+        let inner = if framed { canvas.numbered_pane(area, 2, "Attempts and files", self.list_focused) } else { area };
+        if let Some(inner) = placeholders::draw_load_state(self.attempts.remote(), "your attempts", inner, canvas) {
+            self.items.view(inner, canvas, self.list_focused);
+        }
+    }
+
+    fn view_text(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
+        let inner = if framed { canvas.numbered_pane(area, 1, "What to do", !self.list_focused) } else { area };
+        if self.description.is_empty() {
+            let hidden = self.assignment().is_some_and(|it| it.content_hidden);
+            let message = if hidden { labels::DESCRIPTION_HIDDEN } else { "There is no description." };
+            canvas.line(inner, Line::styled(message, canvas.ctx.theme.dim));
+        } else {
+            self.description.view(inner, canvas, !self.list_focused);
+        }
+    }
+
+    fn view_body(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        if area.height < 10 {
+            // There isn't enough height for both panes, so show only the focused one.
+            return if self.list_focused {
+                self.view_list(area, false, canvas);
+            } else {
+                self.view_text(area, false, canvas);
+            };
+        }
+        if area.width >= MIN_SPLIT_WIDTH && !canvas.ctx.plain {
+            let (text, list) = split_at(area, area.width / 2 + 4);
+            self.view_text(text, true, canvas);
+            return self.view_list(list, true, canvas);
+        }
+        let rows = u16::try_from(self.items.rows().len()).unwrap_or(u16::MAX).saturating_add(3);
+        let list = rows.clamp(4, area.height / 2);
+        let text = Rect { height: area.height - list, ..area };
+        self.view_text(text, true, canvas);
+        self.view_list(Rect { y: text.bottom(), height: list, ..area }, true, canvas);
+    }
+}
+
+impl Screen<Student> for AssignmentScreen {
+    fn scope(&self) -> &'static Scope {
+        &ASSIGNMENT_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::assignment(&self.assignment_ref))
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.assignment_ref.to_string()
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        match *action {
+            WITHDRAW if !matches!(self.items.selected(), Some(Item::Pledge(_))) => {
+                Some("Select an unfinished upload.".into())
+            }
+            CHOOSE_ATTEMPT if self.attempts.value().is_some_and(|attempts| attempts.counted.locked) => {
+                Some("After closing or posting, only the staff can change which attempt counts.".into())
+            }
+            CHOOSE_ATTEMPT => match self.items.selected() {
+                Some(Item::Attempt { counts: false, .. })
+                    if self.attempts.value().is_some_and(Attempts::has_multiple) =>
+                {
+                    None
+                }
+                Some(Item::Attempt { .. }) => Some("This attempt already counts.".into()),
+                _ => Some("Select an attempt in the list.".into()),
+            },
+            SHOW_LINKS if !self.description.has_links() => Some("The description has no links.".into()),
+            OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
+            MORE_TIME => MoreTimeScreen::unavailable(self.assignment()),
+            FEEDBACK if self.score().is_none() => Some("There is no grade yet.".into()),
+            TESTS if !self.assignment().is_some_and(|it| it.has_checker) => {
+                Some("This assignment has no automatic tests.".into())
+            }
+            START => self.assignment().map_or(Some("The assignment is not loaded.".into()), labels::no_folder_message),
+            _ if panel_index(action).is_some_and(|index| index > 1) => Some("There is no such panel.".into()),
+            TEAM if self.team_set().is_empty() => Some("This assignment has no teams.".into()),
+            _ => self.submit_disabled_reason(action, model).or_else(|| self.saver.disabled(action, self.file())),
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        match cx.model.assignment(&self.assignment_ref) {
+            Some(known) => self.assignment.put((known.clone(), cx.now_ms)),
+            None => self.saved_copy = cx.fetch(SavedAssignment(self.assignment_ref.clone())),
+        }
+        if let Some(known) = cx.model.attempts.get(&self.assignment_ref) {
+            self.attempts.put(known.clone());
+        }
+        self.rebuild();
+        let kinds = [
+            v1::NotificationKind::Assignment,
+            v1::NotificationKind::Dates,
+            v1::NotificationKind::Extension,
+            v1::NotificationKind::Starter,
+            v1::NotificationKind::TimeDeclined,
+        ];
+        mark_read(&self.assignment_ref, &kinds, cx);
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
+        if cx.model.take_screen_result(&self.assignment_ref).is_some() {
+            self.list_focused = true;
+            self.items.act(&TOP);
+        }
+        self.reload();
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        let file = self.file().cloned();
+        if self.saver.act_on_file(action, file.as_ref(), cx) {
+            return true;
+        }
+        match *action {
+            WRITE => cx.push(Draft::new(self.assignment_ref.clone())),
+            PICK_FILES => cx.push(FilesScreen::new(self.assignment_ref.clone(), AfterPick::Submit)),
+            ASK => cx.push(WriteScreen::question(
+                &self.assignment_ref.course,
+                &self.assignment_ref.assignment,
+                Role::Student,
+            )),
+            TEAM => cx.push(ListScreen::new(TeamSignUp::new(&self.assignment_ref.course, &self.team_set()))),
+            MORE_TIME => {
+                if let Some(assignment) = self.assignment() {
+                    MoreTimeScreen::open(assignment, cx);
+                }
+            }
+            FEEDBACK => cx.push(GradeScreen::new(self.assignment_ref.clone())),
+            TESTS => cx.push(Workbench::new(self.assignment_ref.clone())),
+            START => cx.push(Workbench::starting(self.assignment_ref.clone())),
+            _ if panel_index(action).is_some() => self.list_focused = panel_index(action) == Some(1),
+            SHOW_LINKS => {
+                let attachments = self.assignment().map(|it| it.attachments.clone()).unwrap_or_default();
+                cx.push(LinksScreen::new(&self.assignment_ref.course, &self.description, attachments));
+            }
+            SWITCH_FOCUS => self.list_focused = !self.list_focused,
+            OPEN => self.open(cx),
+            WITHDRAW => {
+                if let Some(Item::Pledge(pledge)) = self.items.selected() {
+                    let question = Confirm {
+                        question: format!("Cancel the unfinished upload to {}?", self.assignment_ref),
+                        consequence: "Nothing that you submitted changes.".into(),
+                        yes: "cancel the upload".into(),
+                    };
+                    let job =
+                        Job::save(v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id.clone() }).confirm(question);
+                    cx.start(job.saying("Upload cancelled.").failing("The upload was not cancelled"));
+                }
+            }
+            CHOOSE_ATTEMPT => self.ask_to_choose(cx),
+            _ if self.list_focused => return self.items.act(action),
+            _ => return self.description.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(if self.saver.text_focus() { &self.saver } else { &self.description })
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.description })
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        self.saver.on_outcome(outcome, cx);
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
+        let wheel = matches!(event.kind, MouseEventKind::ScrollDown | MouseEventKind::ScrollUp);
+        if wheel && !self.list_focused {
+            self.description.mouse(event);
+            return;
+        }
+        match self.items.mouse(event) {
+            Outcome::Chosen if self.list_focused => self.open(cx),
+            Outcome::Changed | Outcome::Chosen => self.list_focused = true,
+            Outcome::Ignored | Outcome::Left => self.list_focused = false,
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.assignment, &mut self.attempts, &mut self.check.check]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(Ok(Some(saved))) = self.saved_copy.take() {
+            self.show_saved_copy(saved, cx);
+        }
+        if let Some((assignment, now_ms)) = self.assignment.arrived() {
+            cx.set_cluster_time(*now_ms);
+            cx.model.update_assignment(&self.assignment_ref, assignment);
+            if is_quiz(assignment) {
+                // Quizzes have their own screen.
+                return cx.replace(QuizScreen::new(self.assignment_ref.clone()));
+            }
+            if self.check.needs_load() {
+                self.load_check();
+            }
+        }
+        if let Some(attempts) = self.attempts.arrived() {
+            cx.model.attempts.insert(self.assignment_ref.clone(), attempts.clone());
+            self.load_check();
+        }
+        self.check.answered(cx);
+        self.pictures.answered(&mut self.description, cx);
+        self.rebuild();
+        self.pictures.load(&self.assignment_ref.course, &self.description, cx);
+    }
+
+    fn saved(&mut self) {
+        self.reload();
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        match message {
+            Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
+            _ => self.check.received(request),
+        }
+    }
+
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        self.saver.on_kit_answer(request, &answer, cx);
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
+        self.saver.confirmed(request, cx);
+    }
+
+    /// The editor and the review before submitting show this assignment's dates and attempts.
+    fn needs_while_hidden(&self, change: &WatchItem, model: &Model) -> bool {
+        use v1::EventKind::{Assignment, ExtensionRequest, Grade, Grading, Submission, Team};
+        let is_this = |id: &str| model.assignment(&self.assignment_ref).is_none_or(|it| it.assignment_id == id);
+        matches!(change, WatchItem::Event(event) if event.kind() == Grade && is_this(&event.id))
+            || concerns(change, None, &[Assignment, ExtensionRequest, Grading, Submission, Team])
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        let assignment = self.assignment()?;
+        let mine = assignment.mine.unwrap_or_default();
+        let dates = [labels::effective_due_date(assignment), mine.unlock_at_ms].into_iter().flatten();
+        dates.map(|at| text::relative_time_changes_at(at, now_ms)).min()
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = self.saver.view(area, canvas);
+        let Some(area) = placeholders::draw_load_state(self.assignment.remote(), "the assignment", area, canvas) else {
+            // The assignment hasn't loaded, but the student can still write a draft offline.
+            let hint = if lectern_session::guest::is_on() {
+                ""
+            } else {
+                "Press e to write your draft. It is saved on this machine."
+            };
+            let below = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
+            return canvas.line(below, Line::styled(hint, canvas.ctx.theme.dim));
+        };
+        let below = header::draw(self.header_lines(model, area, canvas.ctx), area, canvas);
+        self.view_body(below, canvas);
+    }
+}
+
+/// Describes the status of a late-work request.
+fn late_work_message(request: &v1::ExtensionRequest) -> String {
+    let reason = text::clean(&request.reason);
+    let suffix = if reason.is_empty() { String::new() } else { format!(": {reason}") };
+    match request.state() {
+        v1::ExtensionState::Accepted => format!("Your late work was accepted{suffix}"),
+        v1::ExtensionState::Declined => format!("Your late work was declined{suffix}"),
+        v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => {
+            "Your work came too late. Your instructor has not decided yet.".into()
+        }
+    }
+}
+
+fn name(item: &Item) -> String {
+    match item {
+        Item::Attempt { submission, .. } => format!("Attempt {}", submission.attempt),
+        Item::Grade(..) => "Grade and feedback".into(),
+        Item::Check(_) => "Automatic tests".into(),
+        Item::Pledge(_) => "Unfinished upload".into(),
+        Item::Request(_) => "Late work".into(),
+        Item::Attachment(file) => file.name.clone(),
+    }
+}
+
+fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
+    let theme = ctx.theme;
+    match item {
+        Item::Attempt { submission, counts } => {
+            let (label, style) = if submission.late { ("late", theme.warn) } else { ("on time", theme.good) };
+            Span::styled(if *counts { format!("{label}, counts") } else { label.into() }, style)
+        }
+        Item::Grade(score, possible) => {
+            Span::styled(labels::format_score(*score, *possible), labels::score_style(*score, *possible, None, ctx))
+        }
+        Item::Check(check) => match &check.report {
+            Some(report) => Span::raw(lectern_cli::checks::check::score(report)),
+            None if lectern_cli::checks::check::is_pending(check) => Span::styled("under way", theme.info),
+            None => Span::styled("no result", theme.dim),
+        },
+        Item::Pledge(_) => Span::styled("NOT submitted", theme.warn),
+        Item::Request(request) => match request.state() {
+            v1::ExtensionState::Accepted => Span::styled("accepted", theme.good),
+            v1::ExtensionState::Declined => Span::styled("declined", theme.bad),
+            v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => Span::styled("not decided", theme.info),
+        },
+        Item::Attachment(file) => Span::styled(text::size(file.size), theme.dim),
+    }
+}
+
+fn timestamp_ms(item: &Item) -> Option<i64> {
+    match item {
+        Item::Attempt { submission, .. } => Some(submission.submitted_at_ms),
+        Item::Check(check) => Some(check.ended_at_ms.unwrap_or(check.queued_at_ms)),
+        Item::Pledge(pledge) => Some(pledge.pledged_at_ms),
+        Item::Request(request) => Some(request.offered_at_ms),
+        Item::Grade(..) | Item::Attachment(_) => None,
+    }
+}
+
+/// Returns an item's abbreviated digest. For an attempt, this is the digest of its text, or of its first file if it has
+/// no text.
+fn digest(item: &Item) -> String {
+    match item {
+        Item::Attempt { submission, .. } if !submission.text_digest.is_empty() => {
+            labels::short_digest(&submission.text_digest)
+        }
+        Item::Attempt { submission, .. } => {
+            submission.files.first().map(|file| labels::short_digest(&file.digest)).unwrap_or_default()
+        }
+        Item::Attachment(file) => labels::short_digest(&file.digest),
+        Item::Grade(..) | Item::Check(_) | Item::Pledge(_) | Item::Request(_) => String::new(),
+    }
+}
+
+fn table() -> Table<Item> {
+    let columns = vec![
+        Column::new("attempt or file", Width::Fill(1), |item: &Item, _| Line::raw(name(item))).min_width(26),
+        Column::new("when", Width::Fixed(17), |item: &Item, ctx| {
+            Line::raw(timestamp_ms(item).map(|at| ctx.time(at)).unwrap_or_default())
+        })
+        .drop_order(1),
+        Column::new("state", Width::Fixed(15), |item: &Item, ctx| Line::from(state(item, ctx))),
+        Column::new("digest", Width::Fixed(16), |item: &Item, ctx| Line::styled(digest(item), ctx.theme.dim))
+            .drop_order(2),
+    ];
+    let key = |item: &Item| match item {
+        // Leave the time out of a check's row key, because the time changes when the result arrives.
+        Item::Check(_) => name(item),
+        _ => format!("{} {}", name(item), timestamp_ms(item).unwrap_or(0)),
+    };
+    Table::new(columns, key, "No submissions yet.")
+}

@@ -1,0 +1,101 @@
+//! The form in which a student records their attendance at a lecture or lab, by entering the code shown in the room.
+
+use lectern_cli::coursework::attendance;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, BACK, SEND, Scope};
+use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Cx, Screen, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::form::{Field, Form};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::Rect;
+
+use super::keys::ATTEND_SCOPE;
+use crate::app::model::Model;
+use crate::app::program::Student;
+
+/// Asks for the room code.
+pub struct AttendScreen {
+    form: Form,
+    sending: Ticket<v1::CheckInResponse>,
+    failure: Option<Failure>,
+}
+
+impl Default for AttendScreen {
+    fn default() -> Self {
+        let field = Field::text("code", "Room code").required().hint("the six digits that the staff show");
+        Self { form: Form::new([field]), sending: Ticket::default(), failure: None }
+    }
+}
+
+impl AttendScreen {
+    fn send(&mut self, cx: &mut Cx<'_, Student>) {
+        let code: String = self.form.text("code").chars().filter(char::is_ascii_digit).collect();
+        // The server rate-limits wrong codes, so don't waste a try on a code of the wrong length.
+        if code.len() != 6 {
+            self.form.set_error("code", "A room code has six digits.");
+            return;
+        }
+
+        self.failure = None;
+        self.sending = cx.apply(super::check_in(code));
+    }
+}
+
+impl Screen<Student> for AttendScreen {
+    fn scope(&self) -> &'static Scope {
+        &ATTEND_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "attend".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        (*action == SEND && self.sending.is_running()).then(|| "Still sending.".into())
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            SEND => self.send(cx),
+            BACK => return false,
+            _ => return self.form.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.form)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.form)
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        if outcome == Outcome::Chosen {
+            self.try_act(&SEND, cx);
+        }
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        match self.sending.take() {
+            Some(Ok(done)) => {
+                cx.pop();
+                cx.toast(Tone::Good, attendance::describe_check_in(&done));
+            }
+            Some(Err(failure)) => self.failure = Some(failure),
+            None => {}
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, "Check in to a lecture or lab", true);
+        let failure = self.failure.as_ref().map(|failure| format!("NOT checked in: {}", failure.sentence()));
+        let bad = canvas.ctx.theme.bad;
+        let below = canvas.header(inner, failure.iter().flat_map(|it| text::wrapped(it, inner.width, bad)));
+        self.form.view(below, canvas, true);
+    }
+}

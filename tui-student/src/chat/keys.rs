@@ -1,0 +1,38 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, EDITING, Group, Scope};
+
+use crate::ui::keys::TUTOR_KEY;
+
+/// Sends the typed line.
+pub const CHAT_SEND: Action =
+    Action::new("send", &["enter"], "send", "Send your message. With an empty line, ask again after an error.")
+        .in_bar()
+        .in_text();
+/// Opens the sources of the last answer, one per key press.
+pub const CHAT_SOURCE: Action =
+    Action::new("source", &["ctrl-o"], "source", "Open the answer's source. Press it again for the next one.")
+        .in_bar()
+        .in_text();
+/// Hands the chat over to the staff.
+pub const CHAT_PERSON: Action =
+    Action::new("person", &["ctrl-t"], "ask a person", "Send this chat to the course's staff.").in_bar().in_text();
+/// Starts a new chat.
+pub const CHAT_NEW: Action =
+    Action::new("new", &["ctrl-n"], "new", "Start a new chat. The old one stays in the course's threads.")
+        .in_bar()
+        .in_text();
+/// Switches the chat to the student's next course.
+pub const CHAT_COURSE: Action =
+    Action::new("course", &["tab"], "course", "Ask about your next course.").in_bar().in_text();
+/// Scrolls the chat up.
+pub const CHAT_UP: Action = Action::new("earlier", &["pageup"], "earlier", "Scroll up by a page.").in_text();
+/// Scrolls the chat down.
+pub const CHAT_DOWN: Action = Action::new("later", &["pagedown"], "later", "Scroll down by a page.").in_text();
+const CHATTING: Group = Group {
+    name: "chat",
+    title: "In the chat",
+    actions: &[CHAT_SEND, CHAT_SOURCE, CHAT_PERSON, CHAT_NEW, CHAT_COURSE, CHAT_UP, CHAT_DOWN],
+};
+/// The scope of the chat with the tutor.
+pub const CHAT_SCOPE: Scope = Scope { name: "chat", title: "Chat", groups: &[&TUTOR_KEY, &CHATTING, &EDITING] };

@@ -1,0 +1,320 @@
+//! The chat with the tutor, which docks beside any screen.
+//!
+//! A chat is a private thread. A thread belongs to one course and assignment, so a message that is typed beside another
+//! one starts a new chat.
+
+mod dialogue;
+pub mod keys;
+mod quiz;
+#[cfg(test)]
+pub mod tests;
+mod view;
+
+use crossterm::event::{KeyEvent, MouseEvent};
+use lectern_diagnosis::{SourceFile, TestQuestion};
+use lectern_proto::v1;
+use lectern_proto::v1::AskedOf;
+use lectern_tui_kit::action::{Action, PAGE_DOWN, PAGE_UP, Scope};
+use lectern_tui_kit::mutation::Mutation;
+use lectern_tui_kit::operation::{LiveData, Ticket};
+use lectern_tui_kit::remote::{Failure, RequestId};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Cx, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::discussion;
+use lectern_tui_kit::shared::discussion::ChangeResult;
+use lectern_tui_kit::subject::{FailedTest, Subject};
+use lectern_tui_kit::widgets::editor::Editor;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use ratatui::layout::Rect;
+
+use crate::app::effects::{Effect, Message};
+use crate::app::model::Model;
+use crate::app::program::Student;
+use crate::chat::keys::{CHAT_COURSE, CHAT_DOWN, CHAT_NEW, CHAT_PERSON, CHAT_SCOPE, CHAT_SEND, CHAT_SOURCE, CHAT_UP};
+use crate::checks::TestedFiles;
+use crate::checks::failed_test::{describe_sending, to_request, visible_output};
+use crate::practice::Topics;
+use dialogue::Dialogue;
+
+const MAX_MESSAGE_BYTES: usize = 32 * 1024;
+
+/// The docked chat.
+pub struct Chat {
+    /// What the next message is about.
+    subject: Subject,
+    /// Whether the subject comes from the screen beside the chat. Otherwise the student can choose the course.
+    is_subject_shown: bool,
+    dialogue: Option<Dialogue>,
+    levels: Vec<v1::TopicMastery>,
+    levels_request: Ticket<Vec<v1::TopicMastery>>,
+    input: Editor,
+    sending: Mutation<discussion::Change>,
+    /// The failed test whose files are being read for the typed message.
+    attaching: Option<(Ticket<Vec<SourceFile>>, FailedTest)>,
+    /// The question with the student's code, which waits for their confirmation.
+    unconfirmed: Option<(RequestId, v1::CreateThreadRequest)>,
+    scroll: Scroll,
+}
+
+fn discuss(effect: discussion::Effect) -> Effect {
+    Effect::Shared(shared::Effect::Discussion(effect))
+}
+
+impl Chat {
+    /// Creates an empty chat.
+    pub fn new() -> Self {
+        Self {
+            subject: Subject::default(),
+            is_subject_shown: false,
+            dialogue: None,
+            levels: Vec::new(),
+            levels_request: Ticket::default(),
+            input: Editor::new("").max_bytes(MAX_MESSAGE_BYTES),
+            sending: Mutation::default(),
+            attaching: None,
+            unconfirmed: None,
+            scroll: Scroll::default(),
+        }
+    }
+
+    /// Returns the dialogue, if the next message continues it.
+    fn continued(&self) -> Option<&Dialogue> {
+        self.dialogue.as_ref().filter(|dialogue| {
+            dialogue.thread.course_slug == self.subject.course
+                && (!self.is_subject_shown || dialogue.thread.assignment_slug == self.subject.assignment)
+                && self.subject.failed_test.as_ref().is_none_or(|failed| dialogue.is_about(failed))
+        })
+    }
+
+    /// Returns the write that posts the typed text.
+    fn post(&self) -> discussion::Change {
+        let course = self.subject.course.clone();
+        let body = self.input.text();
+        match self.continued() {
+            Some(dialogue) => {
+                discussion::Change::Reply(v1::ReplyThreadRequest { course, number: dialogue.thread.number, body })
+            }
+            None => discussion::Change::Ask(v1::CreateThreadRequest {
+                course,
+                assignment: self.subject.assignment.clone(),
+                title: lectern_cli::messages::tutor::title(&body),
+                body,
+                visibility: v1::ThreadVisibility::Private.into(),
+                asked_of: AskedOf::Tutor.into(),
+                ..Default::default()
+            }),
+        }
+    }
+
+    fn enter(&mut self, cx: &mut Cx<'_, Student>) {
+        let typed = self.input.text();
+        let help_request = self.continued().and_then(|dialogue| dialogue.quiz.help_request(&typed));
+        self.scroll.to_end();
+        if typed.trim().is_empty() {
+            if let Some(dialogue) = &mut self.dialogue {
+                dialogue.ask_tutor(true, &self.subject, cx);
+            }
+        } else if let Some(why) = self.input.too_long() {
+            cx.toast(Tone::Bad, why);
+        } else if self.dialogue.as_mut().is_some_and(|dialogue| dialogue.quiz.answer(typed.trim(), cx)) {
+            self.input.set_text("");
+        } else if let Some(failed) = self.subject.failed_test.clone().filter(|_| self.continued().is_none()) {
+            self.attaching = Some((cx.fetch(TestedFiles::of(&failed)), failed));
+        } else {
+            if let Some(text) = help_request {
+                self.input.set_text(&text);
+            }
+            self.send(self.post(), cx);
+        }
+    }
+
+    /// Asks before the student's code is sent with their question.
+    fn attach(&mut self, cx: &mut Cx<'_, Student>) {
+        let Some(files) = self.attaching.as_mut().and_then(|(ticket, _)| ticket.take()) else { return };
+        let Some((_, failed)) = self.attaching.take() else { return };
+        let files = match files {
+            Ok(files) => files,
+            Err(failure) => return cx.toast(Tone::Bad, failure.sentence()),
+        };
+        let output = visible_output(&failed.test, &failed.report);
+        let question = TestQuestion::new(&self.input.text(), &failed.test.name, &output, &files);
+        let confirmation = cx.confirm(Confirm {
+            question: "Ask the tutor about this test?".into(),
+            consequence: describe_sending(&question, AskedOf::Tutor),
+            yes: "send".into(),
+        });
+        self.unconfirmed = Some((confirmation, to_request(&failed.assignment_ref, &question, AskedOf::Tutor)));
+    }
+
+    fn send(&mut self, change: discussion::Change, cx: &mut Cx<'_, Student>) {
+        let key = self.sending.key(&change);
+        let username = cx.model.account.username.clone();
+        self.sending.start(cx.request(discuss(discussion::Effect::Change { username, key, change })));
+        self.input.set_read_only(true);
+    }
+
+    fn on_sent(&mut self, request: RequestId, result: Result<ChangeResult, Failure>, cx: &mut Cx<'_, Student>) {
+        let sent = self.sending.sent().map(|(_, change)| change.clone());
+        self.input.set_read_only(false);
+        match (sent, self.sending.finish(request, result)) {
+            (_, None) => return cx.toast(Tone::Bad, self.sending.failure().map(Failure::sentence).unwrap_or_default()),
+            (Some(discussion::Change::Ask(asked)), Some(ChangeResult::Thread(thread))) => {
+                cx.model.chat_course = asked.course;
+                self.dialogue = Some(Dialogue::new(thread, TestQuestion::parse(&asked.body)));
+                self.input.set_text("");
+            }
+            (Some(discussion::Change::HandOver(_)), _) => cx.toast(Tone::Good, "The staff get this chat now."),
+            _ => self.input.set_text(""),
+        }
+        if let Some(dialogue) = &mut self.dialogue {
+            dialogue.conversation.reload();
+        }
+    }
+
+    /// Follows the answer as it grows, unless the student is reading further up.
+    fn follow_end(&mut self) {
+        if self.scroll.is_at_end() {
+            self.scroll.to_end();
+        }
+    }
+
+    fn load_levels(&mut self, cx: &mut Cx<'_, Student>) {
+        if !self.subject.course.is_empty() {
+            self.levels_request = cx.fetch(Topics(self.subject.course.clone()));
+        }
+    }
+}
+
+impl Screen<Student> for Chat {
+    fn scope(&self) -> &'static Scope {
+        &CHAT_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "tutor".into()
+    }
+
+    fn set_beside(&mut self, subject: Option<Subject>, cx: &mut Cx<'_, Student>) {
+        self.is_subject_shown = subject.is_some();
+        let subject = subject.unwrap_or_else(|| {
+            let chosen = cx.model.current_courses().min_by_key(|course| *course != cx.model.chat_course);
+            Subject::course(chosen.unwrap_or_default())
+        });
+        let before = std::mem::replace(&mut self.subject, subject);
+        if before.course != self.subject.course {
+            self.levels.clear();
+            self.levels_request = Ticket::default();
+            self.load_levels(cx);
+        }
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        let dialogue = self.dialogue.as_ref();
+        let reason = match *action {
+            CHAT_SEND if self.subject.course.is_empty() => "Join a course first.",
+            CHAT_SEND | CHAT_PERSON | CHAT_NEW if self.sending.is_under_way() => "Still sending.",
+            CHAT_SEND | CHAT_NEW if dialogue.is_some_and(Dialogue::is_busy) => "Wait for the tutor's answer.",
+            CHAT_PERSON | CHAT_NEW if dialogue.is_none() => "Ask something first.",
+            CHAT_PERSON if dialogue.is_some_and(Dialogue::is_with_staff) => "The staff have this chat already.",
+            CHAT_SOURCE if dialogue.is_none_or(|it| it.sources().is_empty()) => "The answer has no page to open.",
+            CHAT_COURSE if self.is_subject_shown => "The chat is about the course beside it.",
+            CHAT_COURSE if model.current_courses().count() < 2 => "You have no other course.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        self.dialogue.iter_mut().map(|dialogue| &mut dialogue.conversation as _).collect()
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        self.follow_end();
+        if let Some(Ok(levels)) = self.levels_request.take() {
+            self.levels = levels;
+        }
+        self.attach(cx);
+        if self.dialogue.as_mut().is_some_and(|dialogue| dialogue.answered(&self.subject, cx)) {
+            self.load_levels(cx);
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match (*action, &mut self.dialogue) {
+            (CHAT_SEND, _) => self.enter(cx),
+            (CHAT_NEW, _) => self.dialogue = None,
+            (CHAT_SOURCE, Some(dialogue)) => dialogue.open_source(cx),
+            (CHAT_PERSON, Some(Dialogue { thread, .. })) => {
+                let request = v1::AskInstructorRequest { course: thread.course_slug.clone(), number: thread.number };
+                self.send(discussion::Change::HandOver(request), cx);
+            }
+            (CHAT_COURSE, _) => {
+                let next = cx
+                    .model
+                    .current_courses()
+                    .skip_while(|course| *course != self.subject.course)
+                    .nth(1)
+                    .map(str::to_owned);
+                cx.model.chat_course = next.unwrap_or_default();
+            }
+            (CHAT_UP, _) => return self.scroll.act(&PAGE_UP),
+            (CHAT_DOWN, _) => return self.scroll.act(&PAGE_DOWN),
+            _ => return self.input.act(action),
+        }
+        true
+    }
+
+    fn text_focus(&self) -> bool {
+        true
+    }
+
+    fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
+        self.input.key(key);
+        if let Some(copied) = self.input.take_copied() {
+            cx.kit(KitWork::Copy(copied));
+        }
+    }
+
+    fn paste(&mut self, text: &str, _cx: &mut Cx<'_, Student>) {
+        self.input.paste(text);
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        if !self.scroll.mouse(event).was_used() {
+            self.input.mouse(event);
+        }
+    }
+
+    fn confirmed(&mut self, confirmation: RequestId, cx: &mut Cx<'_, Student>) {
+        if let Some((_, request)) = self.unconfirmed.take_if(|(waiting, _)| *waiting == confirmation) {
+            self.send(discussion::Change::Ask(request), cx);
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        self.follow_end();
+        let Message::Shared(shared::Message::Discussion(message)) = message else { return };
+        match (message, &mut self.dialogue) {
+            (discussion::Message::Changed(result), _) => self.on_sent(request, result, cx),
+            (discussion::Message::Tutor(update), Some(dialogue)) => dialogue.on_tutor_update(request, update, cx),
+            _ => {}
+        }
+    }
+
+    fn on_terminate(&mut self, cx: &mut Cx<'_, Student>) {
+        if !self.input.is_empty() && !self.sending.is_under_way() {
+            let change = self.post();
+            let username = cx.model.account.username.clone();
+            cx.request(discuss(discussion::Effect::SaveDraft { username, key: self.sending.key(&change), change }));
+        }
+    }
+
+    fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
+        (!self.input.is_empty()).then(|| self.sending.unsaved("your message to the tutor"))
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        view::draw(self, model, area, canvas);
+    }
+}

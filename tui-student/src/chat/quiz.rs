@@ -1,0 +1,107 @@
+//! Practice questions inside the chat. They count like any other practice, and aren't saved in the thread.
+
+use lectern_cli::quizzes::quiz::{describe_result, parse_answer};
+use lectern_proto::v1;
+use lectern_proto::v1::ItemKind;
+use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::screen::{Cx, Tone};
+
+use crate::app::program::Student;
+use crate::practice;
+use crate::practice::NextQuestion;
+
+/// Phrases that ask for help with the question. Each has several words, because a single word could be the answer.
+const HELP: &str = "im lost,am lost,still lost,so lost,totally lost,completely lost,bit lost,im confused,am confused,\
+    im stuck,am stuck,dont get,dont understand,do not understand,dont know,do not know,no idea,too hard,help me,a hint,\
+    please explain,explain it,explain this,ich verstehe,keine ahnung,no entiendo,estoy perdido,comprends pas";
+/// Other phrases that are meant for the tutor.
+const REQUESTS: &str = "quiz me,test me,ask me,show me,another example,another question,thank you";
+
+/// Returns true if `typed` has one of the comma-separated phrases.
+fn has_phrase(typed: &str, phrases: &str) -> bool {
+    let plain = typed.to_lowercase().replace(['\'', '’'], "").replace(|c: char| !c.is_alphanumeric(), " ");
+    let padded = format!(" {plain} ");
+    phrases.split(',').any(|phrase| padded.contains(&format!(" {phrase} ")))
+}
+
+#[derive(Default)]
+pub(super) struct Quiz {
+    /// The questions and results in Markdown, each with the number of the message that it follows.
+    pub notes: Vec<(u32, String)>,
+    /// The question that waits for an answer.
+    pub open: Option<v1::PracticeQuestion>,
+    request: v1::PractiseRequest,
+    after_message: u32,
+    fetching: Ticket<v1::PracticeQuestion>,
+    answering: Ticket<v1::AnswerPracticeResponse>,
+    /// The last answer, as it was typed.
+    typed: String,
+}
+
+impl Quiz {
+    pub fn is_busy(&self) -> bool {
+        self.fetching.is_running() || self.answering.is_running()
+    }
+
+    pub fn start(&mut self, request: v1::PractiseRequest, after_message: u32, cx: &mut Cx<'_, Student>) {
+        self.fetching = cx.fetch(NextQuestion { course: request.course.clone(), topic: request.topic.clone() });
+        self.request = request;
+        self.after_message = after_message;
+    }
+
+    /// Shows a question that has arrived.
+    pub fn take_question(&mut self, cx: &mut Cx<'_, Student>) {
+        let Some(result) = self.fetching.take() else { return };
+        self.open = result.as_ref().ok().cloned();
+        if let Some(question) = self.open.as_ref().and_then(|asked| asked.question.as_ref()) {
+            let option = |(number, text): (u32, &String)| format!("{number}. {}", text.replace('\n', "\n   "));
+            let options: Vec<String> = (1..).zip(&question.options).map(option).collect();
+            self.notes.push((self.after_message, format!("{}\n\n{}", question.prompt, options.join("\n"))));
+        } else if !self.request.topic.is_empty() {
+            // The topic has no questions, so any topic will do.
+            self.start(v1::PractiseRequest { topic: String::new(), ..self.request.clone() }, self.after_message, cx);
+        } else if let Err(failure) = result {
+            self.notes.push((self.after_message, format!("No practice question: {}", failure.sentence())));
+        }
+    }
+
+    /// If `typed` asks for help with the open question, returns both. The tutor can only read the thread.
+    pub fn help_request(&self, typed: &str) -> Option<String> {
+        let question = self.open.as_ref()?.question.as_ref()?;
+        has_phrase(typed, HELP).then(|| format!("{typed}\n\n{}", question.prompt))
+    }
+
+    /// Sends `typed` as the answer to the open question. Returns false if it is a message for the tutor instead.
+    pub fn answer(&mut self, typed: &str, cx: &mut Cx<'_, Student>) -> bool {
+        let Some(v1::PracticeQuestion { number, question: Some(question), .. }) = &self.open else { return false };
+        let is_typed = |option: &String| option.trim_matches('`').eq_ignore_ascii_case(typed);
+        let by_text = || {
+            (1..)
+                .zip(&question.options)
+                .find(|(_, option)| is_typed(option))
+                .map(|(at, _)| v1::Answer { chosen: vec![at], text: String::new() })
+        };
+        let is_message = typed.ends_with(['?', '？', '؟'])
+            || has_phrase(typed, HELP)
+            || has_phrase(typed, REQUESTS)
+            || (question.kind() == ItemKind::Numeric && !typed.contains(char::is_numeric));
+        let Some(answer) = parse_answer(question.kind(), typed).ok().filter(|_| !is_message).or_else(by_text) else {
+            self.open = None;
+            return false;
+        };
+        self.answering = cx.apply(practice::answer(&self.request.course, *number, answer));
+        self.typed = typed.into();
+        true
+    }
+
+    /// Shows an answer's result if it has arrived, and returns the student's new levels.
+    pub fn take_result(&mut self, cx: &mut Cx<'_, Student>) -> Option<Vec<v1::TopicMastery>> {
+        let answered = self.answering.take()?.map_err(|failure| cx.toast(Tone::Bad, failure.sentence())).ok()?;
+        let typed = &self.typed;
+        let options = self.open.take()?.question?.options;
+        let lines = describe_result(&answered.result.unwrap_or_default(), &options, false);
+        let lines: Vec<&str> = lines.iter().map(|line| line.trim()).collect();
+        self.notes.push((self.after_message, format!("`{typed}` is {}", lines.join("  \n"))));
+        Some(answered.topics)
+    }
+}

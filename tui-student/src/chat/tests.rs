@@ -1,0 +1,136 @@
+//! Tests for the chat with the tutor.
+
+use lectern_proto::v1;
+use lectern_proto::v1::AskedOf;
+use lectern_proto::v1::ask_event::Event;
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared::discussion;
+use lectern_tui_kit::shared::discussion::{Change, ChangeResult};
+use lectern_tui_kit::shared::material::ReaderScreen;
+use lectern_tui_kit::testkit::Harness;
+use lectern_tui_kit::theme::ThemeName;
+
+use crate::app::effects::Effect;
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::practice;
+use crate::practice::NextQuestion;
+use crate::tests::pictures::{model, snapshot};
+use crate::tests::server::ServerMode;
+use crate::tests::tutor::{is_ask_tutor, load, message, thread, thread_effect, tutor_event, wrap_message};
+use crate::tests::{NOW_MS, fixtures, open, sample_assignment};
+
+fn change(effect: &Effect) -> Option<&Change> {
+    if let discussion::Effect::Change { change, .. } = thread_effect(effect)? { Some(change) } else { None }
+}
+
+pub fn new_thread(harness: &Harness<Student>) -> v1::CreateThreadRequest {
+    let Some(Change::Ask(request)) = harness.effects().find_map(change) else { panic!("no question is sent") };
+    request.clone()
+}
+
+fn finish_change(harness: &mut Harness<Student>, result: Result<ChangeResult, Failure>) {
+    let sending = harness.take(|effect| change(effect).is_some()).expect("a message is sent");
+    harness.finish(&sending, vec![wrap_message(discussion::Message::Changed(result))]);
+}
+
+fn serve(harness: &mut Harness<Student>) {
+    harness.serve(&mut ServerMode::Ready);
+}
+
+/// Asks beside page 2 of a material, and lets the tutor answer.
+fn answered(ctx: RenderContext, practice: Option<v1::PractiseRequest>) -> Harness<Student> {
+    let reader = ReaderScreen::at_page("cs101", fixtures::library().materials.remove(0), 2);
+    let mut harness = Harness::with_render_context(model(), reader, NOW_MS, ctx);
+    serve(&mut harness);
+    harness.keys("ctrl-g");
+    harness.type_text("why eleven?\n");
+    finish_change(&mut harness, Ok(ChangeResult::Thread(thread(AskedOf::Tutor))));
+    load(&mut harness, AskedOf::Tutor, vec![message(1, "why eleven?", None)]);
+    let page = harness.effects().find_map(|effect| match thread_effect(effect)? {
+        discussion::Effect::AskTutor(request) => request.reading.as_ref().map(|open| open.page),
+        _ => None,
+    });
+    assert_eq!(page, Some(2));
+    let asking = harness.take(is_ask_tutor).expect("the tutor is asked");
+    let done = v1::AnswerDone {
+        message: 2,
+        body: "Ten metres need a post at *both* ends.\n\n*Sources: Notes, page 2.*".into(),
+        topic: practice::tests::topics().into_iter().find(|it| it.topic == "loops"),
+        practice,
+        ..Default::default()
+    };
+    harness.finish(&asking, vec![tutor_event(Event::Done(done))]);
+    harness
+}
+
+fn dark() -> RenderContext {
+    RenderContext::new(ThemeName::Dark, false)
+}
+
+#[test]
+fn chat_matches_snapshot() {
+    snapshot("chat", |ctx| answered(ctx, None));
+}
+
+#[test]
+fn hidden_chat_continues_its_thread() {
+    let mut harness = answered(dark(), None);
+    harness.assert_shows("68 % developing");
+    harness.keys("esc");
+    harness.assert_hides("Ten metres");
+    harness.keys("ctrl-g");
+    harness.type_text("and twelve?\n");
+    assert!(matches!(harness.effects().find_map(change), Some(Change::Reply(reply)) if reply.number == 12));
+}
+
+#[test]
+fn refused_question_about_task_keeps_its_text() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    harness.keys("ctrl-g");
+    harness.type_text("how do I start?\n");
+    let request = new_thread(&harness);
+    assert_eq!((request.asked_of(), request.assignment), (AskedOf::Tutor, sample_assignment().assignment));
+    finish_change(&mut harness, Err(Failure::local("the tutor is off")));
+    harness.assert_shows("the tutor is off");
+    harness.assert_shows("how do I start?");
+}
+
+#[test]
+fn practice_question_is_answered_in_chat() {
+    let mut harness = answered(dark(), Some(v1::PractiseRequest { course: "cs101".into(), topic: "loops".into() }));
+    serve(&mut harness);
+    harness.assert_shows("three times");
+    harness.type_text("twice\n");
+    let sent = harness.last::<v1::AnswerPracticeRequest>();
+    assert_eq!((sent.number, sent.answer.unwrap().chosen), (7, vec![3]));
+    serve(&mut harness);
+    harness.assert_shows("is wrong");
+}
+
+#[test]
+fn message_to_tutor_is_not_graded_as_answer() {
+    let cases = [("I'm lost", Some("I'm lost\n\nName a loop.")), ("quiz me", Some("quiz me")), ("lost update", None)];
+    for (typed, expected) in cases {
+        let mut harness = answered(dark(), Some(v1::PractiseRequest::default()));
+        let question =
+            v1::Question { kind: v1::ItemKind::ShortText.into(), prompt: "Name a loop.".into(), ..Default::default() };
+        let asked = v1::PracticeQuestion { question: Some(question), ..practice::tests::question() };
+        harness.answer_query::<NextQuestion>(Ok(asked));
+        harness.type_text(&format!("{typed}\n"));
+        let sent = match harness.effects().find_map(change) {
+            Some(Change::Reply(reply)) => Some(reply.body.as_str()),
+            _ => None,
+        };
+        assert_eq!(sent, expected);
+        assert_eq!(harness.sent::<v1::AnswerPracticeRequest>().is_empty(), expected.is_some());
+    }
+}
+
+#[test]
+fn student_can_ask_for_person() {
+    let mut harness = answered(dark(), None);
+    harness.keys("ctrl-t");
+    assert!(matches!(harness.effects().find_map(change), Some(Change::HandOver(_))));
+}

@@ -1,0 +1,144 @@
+//! Draws the chat: the student's level, the messages, what the next message is about, and the input.
+
+use lectern_cli::messages::tutor::{HELD, answer_labels};
+use lectern_cli::quizzes::practice::level;
+use lectern_diagnosis::TestQuestion;
+use lectern_proto::v1;
+use lectern_proto::v1::ItemKind;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::markdown;
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+
+use super::{Chat, Dialogue};
+use crate::app::model::{AssignmentRef, Model};
+
+const WELCOME: &str = "Ask about the course, or about what is on the screen. You can also say \"I'm lost\" or \"quiz me\".\n\n\
+    The staff can read this chat. They are only notified if you ask for a person.";
+const PROMPT: &str = "> ";
+const MAX_INPUT_ROWS: u16 = 5;
+const METER_WIDTH: u8 = 8;
+
+pub(super) fn draw(chat: &Chat, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+    let ctx = canvas.ctx;
+    let area = canvas.pane(area, "Tutor", true);
+    let level = topic(chat, model).map(|topic| level_line(topic, ctx));
+    let typed_rows: usize = chat
+        .input
+        .text()
+        .split('\n')
+        .map(|line| text::wrap(line, area.width.saturating_sub(3).into()).len().max(1))
+        .sum();
+    let input_rows = u16::try_from(typed_rows).unwrap_or(u16::MAX).min(MAX_INPUT_ROWS);
+    let [header, body, status, input] = Layout::vertical([
+        Constraint::Length(level.is_some().into()),
+        Constraint::Fill(1),
+        Constraint::Length(1),
+        Constraint::Length(input_rows),
+    ])
+    .areas(area);
+    canvas.lines(header, level);
+    let lines = match &chat.dialogue {
+        Some(dialogue) => transcript(chat, dialogue, body.width, ctx),
+        None => markdown::message(WELCOME, body.width, ctx),
+    };
+    chat.scroll.view(lines.len(), |at| lines[at].clone(), body, canvas);
+    canvas.line(status, Line::styled(text::clean(&status_text(chat)), ctx.theme.info));
+    let [prompt, input] = Layout::horizontal([Constraint::Length(2), Constraint::Fill(1)]).areas(input);
+    canvas.line(prompt, Line::styled(PROMPT, ctx.theme.key));
+    chat.input.view(input, canvas, true);
+}
+
+/// Returns the topic of the last answer, or else of the page or task beside the chat.
+fn topic<'a>(chat: &'a Chat, model: &Model) -> Option<&'a v1::TopicMastery> {
+    let subject = &chat.subject;
+    let task =
+        model.assignment(&AssignmentRef::new(&subject.course, &subject.assignment)).and_then(|it| it.settings.as_ref());
+    let is_beside = |it: &&v1::TopicMastery| match &subject.reading {
+        Some((title, _)) => title.to_lowercase().contains(&it.topic),
+        None => task.is_some_and(|task| task.topics.contains(&it.topic)),
+    };
+    chat.continued().and_then(|it| it.topic.as_ref()).or_else(|| chat.levels.iter().find(is_beside))
+}
+
+fn level_line(topic: &v1::TopicMastery, ctx: &RenderContext) -> Line<'static> {
+    let mut spans = vec![Span::styled(format!("{} ", text::clean(&topic.topic)), ctx.theme.title)];
+    if let Some(percent) = topic.percent {
+        spans.extend(ctx.meter(percent.into(), 100, METER_WIDTH, ctx.theme.accent));
+        spans.push(Span::raw(format!(" {percent} % {}", level(topic))));
+    } else {
+        spans.push(Span::styled(format!("no level yet ({} of 5 answers)", topic.answers), ctx.theme.dim));
+    }
+    Line::from(spans)
+}
+
+/// Says what Enter will do with the typed text.
+fn status_text(chat: &Chat) -> String {
+    if let Some(question) = chat.dialogue.as_ref().and_then(|it| it.quiz.open.as_ref()?.question.as_ref()) {
+        let form = match question.kind() {
+            ItemKind::Choices => "Type all right numbers",
+            ItemKind::Ordering => "Type the numbers in order",
+            _ if question.options.is_empty() => "Type your answer",
+            _ => "Type its number",
+        };
+        return format!("{form}, or ask with ?");
+    }
+    let subject = &chat.subject;
+    let assignment = chat.continued().map_or(&subject.assignment, |it| &it.thread.assignment_slug);
+    let about = match (&subject.failed_test, &subject.reading) {
+        (Some(failed), _) => format!("the test \"{}\"", failed.test.name),
+        (_, Some((title, open))) if open.page > 0 => format!("page {} of {title}", open.page),
+        (_, Some((title, _))) => title.clone(),
+        _ if assignment.is_empty() => subject.course.clone(),
+        _ => format!("{}/{assignment}", subject.course),
+    };
+    match chat.continued() {
+        _ if chat.sending.is_under_way() => "Sending".into(),
+        _ if about.is_empty() => "Join a course first".into(),
+        Some(dialogue) if dialogue.is_with_staff() => "Your messages go to the staff".into(),
+        None if chat.dialogue.is_some() => format!("New chat about {about}"),
+        _ => format!("About {about}"),
+    }
+}
+
+fn transcript(chat: &Chat, dialogue: &Dialogue, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
+    let mut lines = Vec::new();
+    let mut last_question = 0;
+    for message in dialogue.messages() {
+        lines.push(Line::default());
+        if message.tutor.is_none() && !message.from_staff {
+            last_question = lines.len();
+            let words = TestQuestion::parse(&message.body).map_or_else(|| message.body.clone(), |test| test.words);
+            for line in text::clean_body(&format!("{PROMPT}{words}")).lines() {
+                lines.extend(text::wrapped(line, width, theme.accent));
+            }
+            continue;
+        }
+        let name = message.author.as_ref().filter(|_| message.tutor.is_none()).map_or("Tutor", |author| &author.name);
+        let mut labels = answer_labels(message);
+        labels.retain(|label| label != "a full explanation");
+        let labels: String = labels.iter().flat_map(|label| [" ", ctx.glyphs.separator, " ", label.as_str()]).collect();
+        lines.push(Line::from(vec![Span::styled(text::clean(name), theme.title), Span::styled(labels, theme.dim)]));
+        let notes = dialogue.quiz.notes.iter().filter(|(after, _)| *after == message.number);
+        let notes: Vec<&str> = notes.map(|(_, note)| note.trim_end()).collect();
+        let body = match message.held {
+            true => HELD.into(),
+            false if notes.is_empty() => message.body.clone(),
+            false => notes.join("\n\n"),
+        };
+        lines.extend(markdown::message(body.trim_end(), width, ctx));
+    }
+    if dialogue.messages().last().is_some_and(|last| last.tutor.is_none()) && !dialogue.is_with_staff() {
+        lines.extend(dialogue.answer.lines("Press enter to ask again, or ask a person.", width, ctx));
+    }
+    if let Some(failure) = dialogue.conversation.remote().failure() {
+        lines.extend(text::wrapped(&text::clean(&failure.sentence()), width, theme.bad));
+    }
+    lines.push(Line::default());
+    if dialogue.shows_start.take() && chat.scroll.is_at_end() {
+        chat.scroll.scroll_to(last_question);
+    }
+    lines
+}

@@ -1,0 +1,121 @@
+//! The screen that explains a failed test, and lets the student ask the tutor or the staff about it.
+
+use crossterm::event::MouseEvent;
+use lectern_diagnosis::{TestQuestion, diagnose};
+use lectern_proto::v1::AskedOf;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Cx, Screen};
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
+use lectern_tui_kit::subject::{FailedTest, Subject};
+use lectern_tui_kit::widgets::markdown;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::keys::{ASK_STAFF_ABOUT_TEST, ASK_TUTOR_ABOUT_TEST, DIAGNOSIS_SCOPE};
+use crate::app::model::Model;
+use crate::app::program::Student;
+use crate::checks::TestedFiles;
+use crate::checks::failed_test::{describe_sending, to_request, visible_output};
+
+/// Shows why a test failed. Nothing is sent to the tutor or the staff until the student confirms.
+pub struct DiagnosisScreen {
+    failed: FailedTest,
+    files: Live<TestedFiles>,
+    /// The explanation, in Markdown.
+    diagnosis: String,
+    sending: Ticket<()>,
+    scroll: Scroll,
+}
+
+impl DiagnosisScreen {
+    /// Creates the screen. It loads the student's files when it opens.
+    pub fn new(failed: FailedTest) -> Self {
+        Self {
+            files: Live::new(TestedFiles::of(&failed)),
+            failed,
+            diagnosis: String::new(),
+            sending: Ticket::default(),
+            scroll: Scroll::default(),
+        }
+    }
+
+    fn output(&self) -> String {
+        visible_output(&self.failed.test, &self.failed.report)
+    }
+
+    fn confirm_question(&mut self, asked_of: AskedOf, cx: &mut Cx<'_, Student>) {
+        let Some(files) = self.files.value() else { return };
+        let question = TestQuestion::new("", &self.failed.test.name, &self.output(), files);
+        let receiver = if asked_of == AskedOf::Tutor { "the tutor" } else { "your instructor" };
+        let confirmation = Confirm {
+            question: format!("Ask {receiver} about this test?"),
+            consequence: describe_sending(&question, asked_of),
+            yes: "send".into(),
+        };
+        let job = Job::change(to_request(&self.failed.assignment_ref, &question, asked_of), |created, cx| {
+            cx.replace(ThreadScreen::new(created.thread.unwrap_or_default(), None, Role::Student));
+        });
+        self.sending = cx.start(job.confirm(confirmation));
+    }
+}
+
+impl Screen<Student> for DiagnosisScreen {
+    fn scope(&self) -> &'static Scope {
+        &DIAGNOSIS_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject { failed_test: Some(self.failed.clone()), ..Subject::assignment(&self.failed.assignment_ref) })
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "why".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            ASK_TUTOR_ABOUT_TEST | ASK_STAFF_ABOUT_TEST if self.files.value().is_none() => {
+                Some("Your files are not loaded yet.".into())
+            }
+            ASK_TUTOR_ABOUT_TEST | ASK_STAFF_ABOUT_TEST if self.sending.is_running() => Some("Still sending.".into()),
+            _ => None,
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.files]
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            ASK_TUTOR_ABOUT_TEST => self.confirm_question(AskedOf::Tutor, cx),
+            ASK_STAFF_ABOUT_TEST => self.confirm_question(AskedOf::Instructor, cx),
+            _ => return self.scroll.act(action),
+        }
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        self.scroll.mouse(event);
+    }
+
+    fn answered(&mut self, _cx: &mut Cx<'_, Student>) {
+        let output = self.output();
+        if let Some(files) = self.files.arrived() {
+            self.diagnosis = text::clean_body(&diagnose(&output, files).to_string());
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = canvas.pane(area, &format!("Why \"{}\" failed", text::clean(&self.failed.test.name)), true);
+        let Some(area) = placeholders::draw_load_state(self.files.remote(), "your files", area, canvas) else { return };
+        let mut lines = markdown::message(&self.diagnosis, area.width, canvas.ctx);
+        lines.push(Line::default());
+        lines.extend(text::wrapped("Rules found this. Nothing was sent.", area.width, canvas.ctx.theme.dim));
+        self.scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
+    }
+}

@@ -1,0 +1,79 @@
+//! The `draft save`, `show` and `list` subcommands.
+
+use lectern_cli::json;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Query as _, Result, Session, output};
+use lectern_text as text;
+
+use super::args::DraftCommand;
+use super::get;
+use crate::drafts::DraftRevisions;
+
+pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
+    match command {
+        DraftCommand::Save { assignment, file, base } => {
+            let text = lectern_session::input::read_text(&file)?;
+            let base = match base {
+                Some(base) => base,
+                None => latest_revision(&assignment, session).await?,
+            };
+            save(&assignment, text, base, session).await
+        }
+        DraftCommand::Show { assignment, revision, own } => {
+            let draft = get(&assignment, revision.unwrap_or(0), own, session).await?;
+            if draft.own_revision > 0 {
+                output::note(&format!("Your own draft from before you joined a team: draft show {assignment} --own"));
+            }
+            if session.is_json() {
+                return session.show(json::draft(&draft), String::new);
+            }
+            output::verbatim(&draft.text);
+            Ok(())
+        }
+        DraftCommand::List { assignment } => list(&assignment, session).await,
+    }
+}
+
+/// Returns the draft's latest revision number, or 0 if no draft was saved.
+async fn latest_revision(assignment: &AssignmentRef, session: &Session) -> Result<u64> {
+    Ok(super::find(assignment, 0, false, session).await?.map_or(0, |draft| draft.revision))
+}
+
+async fn save(assignment: &AssignmentRef, text: String, base_revision: u64, session: &Session) -> Result<()> {
+    let request = v1::SaveDraftRequest {
+        course: assignment.course.clone(),
+        assignment: assignment.assignment.clone(),
+        text,
+        base_revision,
+        device_label: session.device_label(),
+    };
+    let response = session.call(request).await?;
+    let saved = response.saved.unwrap_or_default();
+    let mut value = json::draft(&saved);
+    value["conflicting_revision"] = response.conflicting_revision.into();
+    session.show(value, || match response.conflicting_revision {
+        None => format!("Draft saved on the server as revision {}.", saved.revision),
+        Some(other) => format!(
+            "Draft saved as revision {}. A teammate or another device saved revision {other} before that. Both are kept.\nTo compare \
+             them: draft show {assignment} --revision {other}",
+            saved.revision
+        ),
+    })
+}
+
+async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
+    let revisions = DraftRevisions(assignment.clone()).run(session).await?;
+    let value = json::list("revisions", revisions.iter().map(json::draft).collect());
+    session.show(value, || {
+        let rows = revisions.iter().map(|draft| {
+            vec![
+                draft.revision.to_string(),
+                text::time(draft.saved_at_ms),
+                text::size(draft.text_bytes),
+                crate::ui::labels::saved_by(draft),
+            ]
+        });
+        text::table(&["revision", "saved", "size", "by"], rows, "No draft yet.")
+    })
+}

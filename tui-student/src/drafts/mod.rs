@@ -1,0 +1,94 @@
+//! Drafts of written work, on this machine and on the server.
+
+pub mod args;
+pub mod command;
+pub mod history;
+pub mod keys;
+mod local;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+pub mod version;
+
+pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
+
+use std::fmt;
+
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+
+use crate::app::model::AssignmentRef;
+
+/// Identifies a version of a draft on the server. The latest revision is never identified this way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OtherVersion {
+    /// The revision with this number.
+    Revision(u64),
+    /// The text that the student wrote before joining a team.
+    BeforeTeam,
+}
+
+impl fmt::Display for OtherVersion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Revision(revision) => write!(f, "Revision {revision}"),
+            Self::BeforeTeam => f.write_str("What you wrote alone"),
+        }
+    }
+}
+
+/// Fetches the team's draft if the user is in a team and `own` is false. Otherwise fetches the user's own draft. Fails
+/// with `NOT_FOUND` if there is no draft.
+pub async fn get(assignment: &AssignmentRef, revision: u64, own: bool, session: &Session) -> Result<v1::DraftRevision> {
+    let (course, assignment) = (assignment.course.clone(), assignment.assignment.clone());
+    let request = v1::GetDraftRequest { course, assignment, revision, own };
+    Ok(session.call(request).await?.draft.unwrap_or_default())
+}
+
+/// Like [`get`], but returns `None` if there is no such draft.
+pub async fn find(
+    assignment: &AssignmentRef,
+    revision: u64,
+    own: bool,
+    session: &Session,
+) -> Result<Option<v1::DraftRevision>> {
+    match get(assignment, revision, own, session).await {
+        Err(error) if error.is_refused_for("NOT_FOUND") => Ok(None),
+        found => found.map(Some),
+    }
+}
+
+/// An earlier version of a draft, unless it was deleted.
+#[derive(Clone, Debug, PartialEq)]
+pub struct DraftVersion(pub AssignmentRef, pub OtherVersion);
+
+impl Query for DraftVersion {
+    type Output = Option<v1::DraftRevision>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        match self.1 {
+            OtherVersion::Revision(revision) => find(&self.0, revision, false, session).await,
+            OtherVersion::BeforeTeam => find(&self.0, 0, true, session).await,
+        }
+    }
+}
+
+/// The revisions of a draft, latest first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct DraftRevisions(pub AssignmentRef);
+
+impl Query for DraftRevisions {
+    type Output = Vec<v1::DraftRevision>;
+    const EVENTS: &[EventKind] = &[EventKind::Draft];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.0.clone();
+        session.list(v1::ListDraftRevisionsRequest { course, assignment, ..Default::default() }).await
+    }
+}

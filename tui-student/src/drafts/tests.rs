@@ -1,0 +1,458 @@
+//! Tests for editing drafts: local saves, server saves, and changes from other devices.
+
+use std::time::Instant;
+
+use lectern_client::Link;
+use lectern_proto::v1;
+use lectern_tui_kit::program::{Incoming, KitAnswer};
+use lectern_tui_kit::screen::{KitWork, Work};
+use lectern_tui_kit::testkit::Harness;
+
+use crate::app::effects::{Effect, Message};
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::drafts::screen::Draft;
+use crate::drafts::{DraftVersion, LOST_REVISION, LocalDraft, OtherVersion};
+use crate::tests::fixtures::draft;
+use crate::tests::flows::{change_event, settle};
+use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
+use crate::tests::{open, sample_assignment};
+
+/// Returns the text and base revision of each pending `SaveDraft` effect.
+fn pending_saves(harness: &Harness<Student>) -> Vec<(String, u64)> {
+    let saves = harness.effects().filter_map(|effect| match effect {
+        Effect::SaveDraft { text, base, .. } => Some((text.clone(), *base)),
+        _ => None,
+    });
+    saves.collect()
+}
+
+/// Completes the pending `Pause` effect, which triggers saving the draft to the server.
+fn finish_pause(harness: &mut Harness<Student>) {
+    let waiting = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("a pause is scheduled");
+    harness.finish(&waiting, vec![Message::Paused]);
+}
+
+#[test]
+fn draft_is_saved_locally_first_then_to_server() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.assert_shows("saved on the server, revision 3");
+    harness.type_text("!");
+    let local_save = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
+        .expect("the draft is saved locally at once");
+    let text = format!("{}!", draft().text);
+    let Work::Program(Effect::SaveLocalDraft(_, written)) = &local_save.work else { panic!("{local_save:?}") };
+    assert_eq!(*written, LocalDraft { username: "zoe".into(), text: text.clone(), base: 3, synced: false });
+    harness.assert_shows("… saved here");
+    harness.assert_hides("✓ saved here");
+    harness.finish(&local_save, vec![Message::Kept(Ok(()))]);
+    harness.assert_shows("✓ saved here");
+    assert_eq!(pending_saves(&harness), []);
+    finish_pause(&mut harness);
+    assert_eq!(pending_saves(&harness), [(text, 3)]);
+    harness.assert_shows("saving on the server …");
+    settle(&mut harness);
+    harness.assert_shows("saved here");
+    harness.assert_shows("saved on the server, revision 4");
+}
+
+#[test]
+fn slow_local_save_shows_saving_message() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.type_text("!");
+    let local_save = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
+        .expect("the draft is saved locally at once");
+    finish_pause(&mut harness);
+    harness.assert_shows("saving here …");
+    harness.finish(&local_save, vec![Message::Kept(Ok(()))]);
+    harness.assert_shows("✓ saved here");
+}
+
+#[test]
+fn saves_are_sequential_and_latest_text_wins() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    harness.serve(&mut ServerMode::Empty);
+    harness.type_text("a");
+    finish_pause(&mut harness);
+    let first =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    harness.type_text("b");
+    let writes = harness.effects().filter(|effect| matches!(effect, Effect::SaveLocalDraft(..))).count();
+    assert_eq!(writes, 1, "concurrent writes could finish out of order");
+    assert_eq!(pending_saves(&harness), []);
+    let saved = v1::DraftRevision { revision: 1, ..Default::default() };
+    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None };
+    harness.finish(&first, vec![Message::DraftSaved(Ok(response))]);
+    finish_pause(&mut harness);
+    assert_eq!(pending_saves(&harness), [("ab".into(), 1)]);
+}
+
+#[test]
+fn conflicting_revision_can_be_viewed_and_restored() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    harness.serve(&mut ServerMode::Empty);
+    harness.type_text("mine");
+    finish_pause(&mut harness);
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let saved = v1::DraftRevision { revision: 5, ..Default::default() };
+    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(3) };
+    harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
+    settle(&mut harness);
+    harness.assert_shows("mine");
+    harness.assert_shows("Another device saved revision 3 at the same time.");
+    harness.keys("ctrl-t");
+    settle(&mut harness);
+    harness.assert_shows("Merge sort is stable");
+    harness.assert_shows("lab-pc-7");
+    harness.keys("enter");
+    settle(&mut harness);
+    harness.assert_shows("because equal elements");
+    harness.keys("alt-u");
+    harness.assert_shows("mine");
+}
+
+#[test]
+fn deleted_revision_does_not_replace_draft() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let diverged = v1::DraftRevision { base_revision: 0, ..draft() };
+    let local_draft = LocalDraft { username: "zoe".into(), text: "mine".into(), base: 2, synced: true };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(diverged)))]);
+    harness.keys("ctrl-t");
+    harness.answer_query::<DraftVersion>(Ok(None));
+    harness.assert_shows("this version was deleted");
+    harness.keys("enter esc");
+    harness.assert_shows("because equal elements keep their order.");
+}
+
+#[test]
+fn unsynced_draft_is_saved_on_open() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft = LocalDraft { username: "zoe".into(), text: "typed on the train".into(), base: 3, synced: false };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(draft())))]);
+    harness.assert_shows("typed on the train");
+    finish_pause(&mut harness);
+    assert_eq!(pending_saves(&harness), [("typed on the train".into(), 3)]);
+}
+
+#[test]
+fn draft_matching_server_is_marked_synced() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft = LocalDraft { username: "zoe".into(), text: draft().text, base: 2, synced: false };
+    let expected = LocalDraft { base: 3, synced: true, ..local_draft.clone() };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(draft())))]);
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::SaveLocalDraft(_, now) if *now == expected)));
+}
+
+/// Reopens a draft that the student wrote alone before joining a team. `team` is the team's draft, if any.
+fn reopen_after_joining_team(team: Option<v1::DraftRevision>) -> Harness<Student> {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft = LocalDraft { username: "zoe".into(), text: "Written alone.".into(), base: 5, synced: true };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(team))]);
+    harness
+}
+
+#[test]
+fn solo_draft_is_saved_for_new_team() {
+    let mut harness = reopen_after_joining_team(None);
+    harness.assert_shows("Written alone.");
+    finish_pause(&mut harness);
+    assert_eq!(
+        pending_saves(&harness),
+        [("Written alone.".into(), 0)],
+        "the base revision is reset for the team draft"
+    );
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::SaveDraft { start_over: true, .. })));
+}
+
+#[test]
+fn undo_replaces_team_draft_with_solo_draft() {
+    let writer = Some(v1::PersonRef::default());
+    let mut harness = reopen_after_joining_team(Some(v1::DraftRevision {
+        revision: 2,
+        text: "The team's.".into(),
+        writer,
+        ..draft()
+    }));
+    harness.assert_shows("The team's.");
+    harness.assert_shows("Press f2 to get back what you wrote.");
+    harness.keys("alt-u");
+    harness.assert_shows("Written alone.");
+}
+
+#[test]
+fn solo_draft_stays_available_after_joining_team() {
+    let writer = Some(v1::PersonRef::default());
+    let newer = v1::DraftRevision { revision: 9, base_revision: 8, text: "The team's.".into(), writer, ..draft() };
+    let mut harness = reopen_after_joining_team(Some(v1::DraftRevision { own_revision: 5, ..newer }));
+    harness.assert_shows("The team's.");
+    harness.assert_shows("What you wrote alone is kept, too. Press ctrl-t to see it.");
+    harness.keys("ctrl-t");
+    assert_eq!(harness.last::<DraftVersion>().1, OtherVersion::BeforeTeam);
+    settle(&mut harness);
+    harness.assert_shows("What you wrote alone, saved by lab-pc-7");
+}
+
+/// The cluster was restored from a backup. Editing continues from the backup's draft, and the newer local text is saved
+/// as a separate revision.
+#[test]
+fn local_text_is_kept_separately_when_team_draft_is_restored() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft =
+        LocalDraft { username: "zoe".into(), text: "Lost there.".into(), base: LOST_REVISION, synced: true };
+    let writer = Some(v1::PersonRef::default());
+    let team = v1::DraftRevision { revision: 2, text: "The backup's.".into(), writer, ..draft() };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(team)))]);
+    harness.assert_shows("Lost there.");
+    assert_eq!(pending_saves(&harness), [("Lost there.".into(), 0)], "the local text is saved before it is replaced");
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    let saved = v1::DraftRevision { revision: 3, ..Default::default() };
+    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: Some(2) };
+    harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
+    harness.assert_shows("The backup's.");
+    harness.assert_shows("Revision 3 is kept, too. Press ctrl-t to see it.");
+    assert_eq!(pending_saves(&harness), [("The backup's.".into(), 2)], "the team's draft is not overwritten");
+}
+
+/// The user quits before the draft from the restored cluster has loaded. The local text is saved as a separate
+/// revision.
+#[test]
+fn local_draft_is_saved_on_early_exit_after_a_restore() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft =
+        LocalDraft { username: "zoe".into(), text: "Lost there.".into(), base: LOST_REVISION, synced: false };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft)))]);
+    harness.input(lectern_tui_kit::app::Input::Terminating);
+    assert_eq!(pending_saves(&harness), [("Lost there.".into(), 0)]);
+}
+
+#[test]
+fn unedited_draft_is_replaced_by_revision_from_server() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.change(change_event(v1::EventKind::Draft));
+    let asked = harness.take(|effect| matches!(effect, Effect::ReloadDraft(_))).expect("the draft is requested");
+    let newer = v1::DraftRevision { revision: 4, text: "From the other laptop.".into(), ..draft() };
+    harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
+    harness.assert_shows("From the other laptop.");
+    harness.assert_shows("lab-pc-7 saved a newer version");
+}
+
+#[test]
+fn draft_is_reloaded_if_it_changes_while_loading() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.change(change_event(v1::EventKind::Draft));
+    harness.change(change_event(v1::EventKind::Draft));
+    for (revision, text) in [(4, "Half of"), (5, "Half of it, and the rest.")] {
+        let asked = harness.take(|effect| matches!(effect, Effect::ReloadDraft(_))).expect("the draft is requested");
+        let newer = v1::DraftRevision { revision, text: text.into(), ..draft() };
+        harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(newer)))]);
+    }
+    harness.assert_shows("Half of it, and the rest.");
+}
+
+#[test]
+fn stale_response_does_not_restore_deleted_character() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.change(change_event(v1::EventKind::Draft));
+    let reading = harness.take(|effect| matches!(effect, Effect::ReloadDraft(_))).expect("the draft is requested");
+    harness.type_text("x");
+    finish_pause(&mut harness);
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    harness.keys("backspace");
+    let saved = v1::DraftRevision { revision: 4, text: format!("{}x", draft().text), ..draft() };
+    let response = v1::SaveDraftResponse { saved: Some(saved.clone()), conflicting_revision: None };
+    harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
+    harness.finish(&reading, vec![Message::ServerDraft(Ok(Some(draft())))]);
+    let again = harness.take(|effect| matches!(effect, Effect::ReloadDraft(_))).expect("the server draft is reloaded");
+    harness.finish(&again, vec![Message::ServerDraft(Ok(Some(saved)))]);
+    harness.assert_hides("keep their order.x");
+}
+
+#[test]
+fn previous_revision_is_offered_when_server_draft_diverges() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.change(change_event(v1::EventKind::Draft));
+    let asked = harness.take(|effect| matches!(effect, Effect::ReloadDraft(_))).expect("the draft is requested");
+    let diverged =
+        v1::DraftRevision { revision: 4, base_revision: 2, text: "Typed at the same time.".into(), ..draft() };
+    harness.finish(&asked, vec![Message::ServerDraft(Ok(Some(diverged)))]);
+    harness.assert_shows("Typed at the same time.");
+    harness.assert_shows("Revision 3 is kept, too. Press ctrl-t to see it.");
+}
+
+#[test]
+fn own_revision_is_offered_when_reopening_a_diverged_draft() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft = LocalDraft { username: "zoe".into(), text: draft().text, base: 3, synced: true };
+    let newer = v1::DraftRevision { revision: 90, base_revision: 89, text: "Typed on the train.".into(), ..draft() };
+    let newer = v1::DraftRevision { apart_revisions: vec![3], ..newer };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(newer)))]);
+    harness.assert_shows("Typed on the train.");
+    harness.assert_shows("Revision 3 is kept, too. Press ctrl-t to see it.");
+}
+
+#[test]
+fn editing_continues_while_save_is_retried() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.type_text(" One");
+    settle(&mut harness);
+    finish_pause(&mut harness);
+    let save =
+        harness.take(|effect| matches!(effect, Effect::SaveDraft { .. })).expect("the draft is sent to the cluster");
+    harness.link(Link::Retrying { since: Instant::now(), reason: "no leader".into() });
+    let input = Message::DraftWaits(unreachable());
+    harness.input(lectern_tui_kit::app::Input::Incoming(Incoming::Message {
+        to: save.to,
+        request: save.request,
+        message: input,
+    }));
+    harness.type_text(" two");
+    harness.assert_shows("order. One two");
+    harness.assert_shows("not on the server yet, trying again");
+    harness.assert_shows("Your work is safe.");
+    harness.link(Link::Up { node: "a".into(), leader: None });
+    let saved = v1::DraftRevision { revision: 4, ..Default::default() };
+    let response = v1::SaveDraftResponse { saved: Some(saved), conflicting_revision: None };
+    harness.finish(&save, vec![Message::DraftSaved(Ok(response))]);
+    settle(&mut harness);
+    finish_pause(&mut harness);
+    settle(&mut harness);
+    harness.assert_shows("saved on the server, revision 5");
+}
+
+#[test]
+fn leaving_draft_saves_immediately() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    settle(&mut harness);
+    harness.keys("e");
+    settle(&mut harness);
+    harness.type_text("!");
+    harness.keys("esc esc");
+    assert_eq!(pending_saves(&harness), [(format!("{}!", draft().text), 3)]);
+    harness.assert_shows("What to do");
+}
+
+#[test]
+fn external_editor_updates_draft() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.keys("ctrl-e");
+    let editing = harness.take_kit().expect("the editor is requested");
+    assert!(matches!(&editing.work, Work::Kit(KitWork::Edit { text, .. }) if *text == draft().text));
+    harness.finish_kit(&editing, KitAnswer::Edited(Ok("Written in vi.\n".into())));
+    harness.assert_shows("Written in vi.");
+    settle(&mut harness);
+    finish_pause(&mut harness);
+    assert_eq!(pending_saves(&harness), [("Written in vi.".into(), 3)]);
+}
+
+/// Edits the draft in the external editor, which returns `text`. Meanwhile, a teammate saves revision 4.
+fn edited_while_a_teammate_saved(text: &str) -> Harness<Student> {
+    let newer = v1::DraftRevision { revision: 4, text: "From a teammate.".into(), ..draft() };
+    let server = |effect: &Effect| match effect {
+        Effect::ReloadDraft(_) => Some(vec![Message::ServerDraft(Ok(Some(newer.clone())))]),
+        other => respond(ServerMode::Ready, other),
+    };
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.keys("ctrl-e");
+    let editing = harness.take_kit().expect("the editor is requested");
+    harness.change(change_event(v1::EventKind::Draft));
+    harness.serve(&mut WithEffects(ServerMode::Ready, server));
+    harness.finish_kit(&editing, KitAnswer::Edited(Ok(format!("{text}\n"))));
+    harness.serve(&mut WithEffects(ServerMode::Ready, server));
+    harness
+}
+
+#[test]
+fn external_edit_does_not_silently_overwrite_text_of_teammate() {
+    let mut harness = edited_while_a_teammate_saved("Written in vi.");
+    finish_pause(&mut harness);
+    assert_eq!(
+        pending_saves(&harness),
+        [("Written in vi.".into(), 3)],
+        "the save keeps base revision 3 to detect the conflict"
+    );
+}
+
+#[test]
+fn newer_draft_is_kept_if_external_editor_changes_nothing() {
+    let harness = edited_while_a_teammate_saved(&draft().text);
+    harness.assert_shows("From a teammate.");
+    assert_eq!(pending_saves(&harness), []);
+}
+
+#[test]
+fn interrupted_external_edit_is_saved_immediately() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.keys("ctrl-e");
+    let editing = harness.take_kit().expect("the editor is requested");
+    harness.input(lectern_tui_kit::app::Input::Terminating);
+    harness.finish_kit(&editing, KitAnswer::Interrupted("Half a page.\n".into()));
+    assert_eq!(pending_saves(&harness), [("Half a page.".into(), 3)]);
+    assert!(
+        harness
+            .effects()
+            .any(|effect| matches!(effect, Effect::SaveLocalDraft(_, kept) if kept.text == "Half a page."))
+    );
+}
+
+#[test]
+fn earlier_revision_can_be_restored() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.type_text(" More.");
+    harness.keys("ctrl-t");
+    settle(&mut harness);
+    harness.assert_shows("Versions of your draft for cs101/hw2");
+    harness.assert_shows("laptop");
+    harness.keys("j enter");
+    settle(&mut harness);
+    harness.assert_shows("revision 2");
+    harness.keys("enter");
+    settle(&mut harness);
+    harness.assert_hides("Versions of your draft");
+    harness.assert_hides("More.");
+    harness.keys("alt-u");
+    harness.assert_shows("More.");
+}
+
+#[test]
+fn reopening_draft_reports_newer_remote_revision() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    let local_draft = LocalDraft { username: "zoe".into(), text: "A paragraph.".into(), base: 2, synced: true };
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(draft())))]);
+    harness.assert_hides("A paragraph.");
+    harness.assert_shows("lab-pc-7 saved a newer version");
+}
+
+#[test]
+fn ctrl_c_saves_draft_and_quits() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    settle(&mut harness);
+    harness.type_text("!");
+    harness.keys("ctrl-c");
+    assert_eq!(pending_saves(&harness), [(format!("{}!", draft().text), 3)]);
+    settle(&mut harness);
+    assert!(harness.app().has_ended());
+}

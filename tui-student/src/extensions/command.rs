@@ -1,0 +1,21 @@
+//! The `extend` subcommands, which ask for an extension.
+
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::deadlines::extension_request;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session};
+
+use super::args::ExtendCommand;
+
+pub async fn run(command: ExtendCommand, session: &Session) -> Result<()> {
+    match command {
+        ExtendCommand::Request { assignment, by, reason } => request(assignment, by, reason, session).await,
+        ExtendCommand::Withdraw { assignment } => request(assignment, 0, String::new(), session).await,
+        ExtendCommand::List { scope } => extension_request::list(&scope, false, &SectionArg::default(), session).await,
+    }
+}
+
+async fn request(assignment: AssignmentRef, seconds: u32, reason: String, session: &Session) -> Result<()> {
+    let response = session.call(super::request_time(assignment, seconds, reason)).await?;
+    extension_request::show(&response.request.unwrap_or_default(), session)
+}

@@ -1,0 +1,238 @@
+//! The `grade list`, `explain`, `what-if`, `show` and `fetch` subcommands.
+
+use lectern_cli::coursework::{source, transfer};
+use lectern_cli::deadlines::late_rule;
+use lectern_cli::grading::course_grade::{current_grade, final_grade};
+use lectern_cli::grading::{course_grade, explanation, rubric, what_if};
+use lectern_cli::json;
+use lectern_client::Code;
+use lectern_proto::v1;
+use lectern_session::args::{AssignmentRef, CourseArg};
+use lectern_session::{Error, Query as _, Result, Session};
+use lectern_text::{self as text, format};
+use serde_json::json;
+
+use super::args::{GradeCommand, WhatIfScoreArg};
+use super::fetch_all;
+use crate::grades::CourseGrade;
+
+pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
+    match command {
+        GradeCommand::List { course } => list(&course, session).await,
+        GradeCommand::Explain { course } => {
+            let explanation = CourseGrade(course.to_string()).run(session).await?;
+            session.show(course_grade::explanation_json(&explanation), || course_grade::explain_as_text(&explanation))
+        }
+        GradeCommand::WhatIf { course, scores } => what_if(&course, &scores, session).await,
+        GradeCommand::Show { assignment } => show(&assignment, session).await,
+        GradeCommand::Fetch { assignment, into } => {
+            let files =
+                fetch_one(&assignment, session).await?.grade.map(|grade| grade.feedback_files).unwrap_or_default();
+            transfer::save_files(&files, &into, session).await
+        }
+    }
+}
+
+async fn list(course: &CourseArg, session: &Session) -> Result<()> {
+    let (grades, last_page) = fetch_all(course, session).await?;
+    let policy = last_page.policy.clone().unwrap_or_default();
+    let value = json!({
+        "grades": grades.iter().map(json::my_grade).collect::<Vec<_>>(),
+        "current_score": text::points(last_page.current_score), "current_possible": text::points(last_page.current_possible),
+        "groups": last_page.groups.iter().map(json::group).collect::<Vec<_>>(),
+        "group_totals": last_page.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
+        "total": json::total(last_page.total.as_ref()),
+        "policy": json::policy(&policy), "late_days_left": last_page.late_days_left,
+        "allowances": late_rule::balances_json(&last_page.allowances),
+    });
+    session.show(value, || {
+        let rows =
+            grades.iter().map(|row| vec![row.assignment_slug.clone(), row.title.clone(), score(row), status(row)]);
+        let mut lines =
+            vec![text::table(&["assignment", "title", "score", "state"], rows, "This course has no assignments yet.")];
+        lines.extend(group_lines(&last_page.groups, &last_page.group_totals));
+        let late_cost = late_rule::describe_for_course(&policy, last_page.late_days_left);
+        lines.extend(late_cost.map(|cost| format!("Late: {cost}.")));
+        lines.extend(late_rule::other_balances(&last_page.allowances).map(|left| format!("{left}.")));
+        lines.push(total_line(&last_page.total.clone().unwrap_or_default()));
+        lines.extend(last_page.total.iter().flat_map(course_grade::caveats));
+        lines.join("\n")
+    })
+}
+
+/// Formats a line for each assignment group, with the points that count and the group's weight.
+fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec<String> {
+    let line = |(group, total): (&v1::AssignmentGroup, &v1::GroupTotal)| {
+        let settings = group.settings.clone().unwrap_or_default();
+        let weight = match settings.weight {
+            0 => String::new(),
+            weight if settings.bonus => format!(", a bonus of up to {}", format::percent(Some(weight.into()))),
+            weight => format!(", weight {}", format::percent(Some(weight.into()))),
+        };
+        let (score, possible) = (text::points(total.current_score), text::points(total.current_possible));
+        format!("{}: {score} of {possible}{weight}", text::clean(&settings.name))
+    };
+    groups.iter().zip(totals).map(line).collect()
+}
+
+fn total_line(total: &v1::CourseTotal) -> String {
+    if !total.problem.is_empty() {
+        return format!("Your course grade cannot be calculated: {}.", text::clean(&total.problem));
+    }
+    if lectern_grading::contract::is_set_by_hand(total) {
+        return format!("Final grade: {}.", final_grade(total));
+    }
+    format!("Current grade: {}. Final grade: {} if everything else gets 0.", current_grade(total), final_grade(total))
+}
+
+async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Session) -> Result<()> {
+    let (grades, last_page) = fetch_all(course, session).await?;
+    if let Some(unknown) = scores.iter().find(|it| !grades.iter().any(|row| row.assignment_slug == it.assignment)) {
+        let message = format!("{course} has no assignment {}", unknown.assignment);
+        return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
+    }
+    let scores: what_if::Scores = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
+    let request = v1::ListMyGradesRequest {
+        course: course.to_string(),
+        page_size: 1,
+        what_if: what_if::to_request(&scores),
+        ..Default::default()
+    };
+    let projected = what_if::projection(&grades, &session.call(request).await?, &scores);
+    let then = projected.total.clone().unwrap_or_default();
+    let now = last_page.total.clone().unwrap_or_default();
+    let value = json!({
+        "now": json::total(Some(&now)), "then": json::total(Some(&then)),
+        "group_totals": projected.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
+        "dropped": projected.dropped,
+    });
+    session.show(value, || {
+        let mut lines = group_lines(&last_page.groups, &projected.group_totals);
+        lines.extend(what_if::deductions(&projected));
+        if then.current.or(now.current).is_some() {
+            lines.push(format!(
+                "Your current grade would be {} instead of {}.",
+                current_grade(&then),
+                current_grade(&now)
+            ));
+        }
+        lines.push(format!(
+            "Your final grade would be {} instead of {} if everything else gets 0.",
+            final_grade(&then),
+            final_grade(&now)
+        ));
+        lines.extend(course_grade::caveats(&then));
+        lines.join("\n")
+    })
+}
+
+async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
+    let row = fetch_one(assignment, session).await?;
+    let comments = match &row.grade {
+        Some(grade) if grade.attempt > 0 => fetch_attempt(assignment, grade.attempt, session).await?,
+        _ => v1::Submission::default(),
+    };
+    let mut value = json::my_grade(&row);
+    value["line_comments"] = json::submission(&comments)["line_comments"].clone();
+    let explanation = if row.grade.is_some() { explanation::try_fetch(assignment, "", session).await } else { None };
+    value["explanation"] = explanation.as_ref().map(explanation::to_json).into();
+    let comments = if session.is_json() { Vec::new() } else { source::quoted_comments(&comments, session).await };
+    session.show(value, || [vec![describe(&row, explanation.as_ref(), assignment)], comments].concat().join("\n"))
+}
+
+/// Fetches the graded attempt, which includes the grader's line comments.
+async fn fetch_attempt(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<v1::Submission> {
+    let request = v1::GetSubmissionRequest {
+        course: assignment.course.clone(),
+        assignment: assignment.assignment.clone(),
+        attempt,
+        ..Default::default()
+    };
+    Ok(session.call(request).await?.submission.unwrap_or_default())
+}
+
+/// Formats a grade with its deductions, rubric scores and feedback.
+fn describe(row: &v1::MyGrade, explanation: Option<&v1::ScoreExplanation>, assignment: &AssignmentRef) -> String {
+    let grade = row.grade.clone().unwrap_or_default();
+    let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row))];
+    lines.extend(explanation::of_grade(&grade, explanation));
+    lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
+    if !grade.feedback.is_empty() {
+        lines.push(text::clean_body(&grade.feedback));
+    }
+    if !grade.feedback_files.is_empty() {
+        let names: Vec<String> = grade.feedback_files.iter().map(|file| text::clean(&file.name)).collect();
+        lines.push(format!("Feedback files: {}. To save them: grade download {assignment}", names.join(", ")));
+    }
+    lines.join("\n")
+}
+
+async fn fetch_one(assignment: &AssignmentRef, session: &Session) -> Result<v1::MyGrade> {
+    let (grades, _) = fetch_all(&CourseArg::new(&assignment.course), session).await?;
+    grades.into_iter().find(|row| row.assignment_slug == assignment.assignment).ok_or_else(|| {
+        let message = format!("{} has no assignment {}", assignment.course, assignment.assignment);
+        Error::refused(Code::NotFound, "NOT_FOUND", message)
+    })
+}
+
+fn score(row: &v1::MyGrade) -> String {
+    let got = row.grade.as_ref().map_or_else(|| "–".into(), |grade| text::points(grade.score));
+    format!("{got} / {}", text::points(row.points_possible))
+}
+
+fn status(row: &v1::MyGrade) -> String {
+    match (&row.grade, row.missing, row.late, row.state()) {
+        _ if row.excused => "excused".into(),
+        (Some(_), ..) if row.dropped => "graded, dropped".into(),
+        (Some(grade), ..) if !grade.grade_matches_current_submission => "graded (an earlier attempt)".into(),
+        (Some(_), ..) => "graded".into(),
+        (None, ..) if row.late_work_waits => "late work sent, not decided".into(),
+        (None, true, ..) => "missing".into(),
+        (None, _, true, _) => "submitted late".into(),
+        (None, _, _, v1::WorkflowState::Submitted | v1::WorkflowState::Graded) => "submitted".into(),
+        (None, ..) => "not submitted".into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lectern_proto::POINT;
+
+    use super::*;
+
+    #[test]
+    fn total_line_shows_letter_grades() {
+        let total = v1::CourseTotal {
+            current: Some(9_500),
+            current_level: "A".into(),
+            r#final: Some(4_750),
+            final_level: "F".into(),
+            ..Default::default()
+        };
+        let expected = "Current grade: 95 % (A). Final grade: 47.5 % (F) if everything else gets 0.";
+        assert_eq!(total_line(&total), expected);
+    }
+
+    #[test]
+    fn grade_shows_late_deduction() {
+        let grade = v1::Grade {
+            score: 7 * POINT,
+            entered_score: 9 * POINT,
+            points_deducted: 2 * POINT,
+            feedback: "Well argued.".into(),
+            grade_matches_current_submission: true,
+            ..Default::default()
+        };
+        let row = v1::MyGrade {
+            title: "Sorting".into(),
+            points_possible: 10 * POINT,
+            grade: Some(grade),
+            ..Default::default()
+        };
+        let assignment = AssignmentRef { course: "cs101".into(), assignment: "hw2".into() };
+        assert_eq!(
+            describe(&row, None, &assignment),
+            "Sorting: 7 / 10 (graded)\n9 given, 2 deducted for lateness\nWell argued."
+        );
+    }
+}

@@ -1,0 +1,61 @@
+//! The screen that explains the student's course grade.
+
+use crossterm::event::MouseEvent;
+use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::operation::{Live, LiveData};
+use lectern_tui_kit::placeholders;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Cx, Screen};
+use lectern_tui_kit::widgets::course_grade;
+use lectern_tui_kit::widgets::scroll::Scroll;
+use ratatui::layout::Rect;
+
+use super::keys::COURSE_GRADE_SCOPE;
+use crate::app::model::Model;
+use crate::app::program::Student;
+use crate::grades::CourseGrade;
+
+/// Shows how the course grade was calculated, and what the student needs to reach the next higher grade.
+pub struct CourseGradeScreen {
+    course: String,
+    explanation: Live<CourseGrade>,
+    scroll: Scroll,
+}
+
+impl CourseGradeScreen {
+    /// Creates the screen for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        Self { course: course.into(), explanation: Live::new(CourseGrade(course.into())), scroll: Scroll::default() }
+    }
+}
+
+impl Screen<Student> for CourseGradeScreen {
+    fn scope(&self) -> &'static Scope {
+        &COURSE_GRADE_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "course grade".into()
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.explanation]
+    }
+
+    fn act(&mut self, action: &Action, _cx: &mut Cx<'_, Student>) -> bool {
+        self.scroll.act(action)
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
+        self.scroll.mouse(event);
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let inner = canvas.pane(area, "Course grade", true);
+        let area = placeholders::draw_load_state(self.explanation.remote(), "your course grade", inner, canvas);
+        if let (Some(area), Some(explanation)) = (area, self.explanation.value()) {
+            let during_term = !model.has_ended(&self.course, canvas.ctx.now_ms);
+            course_grade::view(explanation, during_term, &self.scroll, area, canvas);
+        }
+    }
+}

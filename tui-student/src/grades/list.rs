@@ -1,0 +1,282 @@
+//! The grades tab, which is the fifth tab of the course screen.
+
+use std::collections::BTreeMap;
+
+use lectern_cli::deadlines::late_rule;
+use lectern_cli::grading::{course_grade, what_if};
+use lectern_grading::Percent;
+use lectern_proto::v1;
+use lectern_text::format;
+use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
+use lectern_tui_kit::operation::LiveData;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Cx, Screen, Tone};
+use lectern_tui_kit::text;
+use lectern_tui_kit::widgets::line::LineInput;
+use lectern_tui_kit::widgets::live_table::LiveTable;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::keys::{CLEAR_WHAT_IF, EXPLAIN_GRADE, GRADES_SCOPE, WHAT_IF};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Student;
+use crate::grades::course_grade::CourseGradeScreen;
+use crate::grades::screen::GradeScreen;
+use crate::grades::{Grades, MyGrades};
+use crate::ui::labels;
+
+/// Lists the student's grades in a course, and lets them try what-if scores.
+pub struct GradesTab {
+    course: String,
+    list: LiveTable<MyGrades, v1::MyGrade>,
+    /// The what-if scores, by assignment slug. `None` means that the assignment has no score.
+    what_if_scores: BTreeMap<String, Option<i64>>,
+    /// The assignment slug and the input field, while the user is typing a what-if score.
+    score_input: Option<(String, LineInput)>,
+}
+
+impl GradesTab {
+    /// Creates the tab for the course with the given slug.
+    pub fn new(course: &str) -> Self {
+        let rows = |grades: &Grades| grades.rows.clone();
+        let list = LiveTable::with_rows(MyGrades::of(course), table(), "your grades", rows);
+        Self { course: course.into(), list, what_if_scores: BTreeMap::new(), score_input: None }
+    }
+
+    fn load(&mut self) {
+        self.list.live().set_next(MyGrades { course: self.course.clone(), scores: self.what_if_scores.clone() });
+    }
+
+    fn open(&self, cx: &mut Cx<'_, Student>) {
+        if let Some(row) = self.list.selected() {
+            cx.push(GradeScreen::new(AssignmentRef::new(&self.course, &row.assignment_slug)));
+        }
+    }
+
+    fn open_score_input(&mut self) {
+        let Some(row) = self.list.selected() else { return };
+        self.score_input = Some((row.assignment_slug.clone(), LineInput::default()));
+    }
+
+    /// Applies the typed what-if score. Empty input means no score.
+    fn apply_typed_score(&mut self, cx: &mut Cx<'_, Student>) {
+        let Some((slug, line)) = &self.score_input else { return };
+        let score = match line.text().trim() {
+            "" => Ok(None),
+            typed => format::parse_points(typed).map(Some),
+        };
+        match score {
+            Ok(score) => {
+                self.what_if_scores.insert(slug.clone(), score);
+                self.score_input = None;
+                self.load();
+            }
+            Err(why) => cx.toast(Tone::Bad, why),
+        }
+    }
+
+    /// Returns the result of the what-if scores, once the server has sent it.
+    fn projection<'a>(&self, grades: &'a Grades) -> Option<&'a v1::GradeProjection> {
+        let (scores, projection) = grades.what_if.as_ref()?;
+        (!scores.is_empty() && *scores == self.what_if_scores).then_some(projection)
+    }
+
+    /// Returns the lines below the table: what-if scores, group totals, the late policy and the course total.
+    fn summary(&self, grades: &Grades, has_ended: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let projection = self.projection(grades);
+        let mut lines = Vec::new();
+        if !self.what_if_scores.is_empty() {
+            let score = |(slug, score): (&String, &Option<i64>)| {
+                format!("{slug} = {}", score.map_or_else(|| "no score".into(), text::points))
+            };
+            let scores = self.what_if_scores.iter().map(score).collect::<Vec<_>>().join(", ");
+            lines.extend(text::wrapped(&format!("What if {scores}? Press x to clear it."), width, theme.accent));
+        }
+        let total = projection.and_then(|it| it.total.as_ref()).unwrap_or(&grades.total);
+        let groups = grades.groups.iter().zip(projection.map_or(&grades.group_totals, |it| &it.group_totals));
+        lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
+        if let Some(cost) = late_rule::describe_for_course(&grades.policy, grades.late_days_left) {
+            lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
+        }
+        if let Some(left) = late_rule::other_balances(&grades.allowances) {
+            lines.extend(text::wrapped(&left, width, theme.dim));
+        }
+        for note in projection.and_then(what_if::deductions).into_iter().chain(course_grade::caveats(total)) {
+            lines.extend(text::wrapped(&note, width, theme.warn));
+        }
+        lines.extend(ctx.facts(total_facts(total, projection.is_some(), has_ended, ctx), width));
+        lines
+    }
+}
+
+impl Screen<Student> for GradesTab {
+    fn scope(&self) -> &'static Scope {
+        &GRADES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "grades".into()
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        self.list.set_cached(cx.model.grades.get(&self.course).cloned());
+    }
+
+    fn resumed(&mut self, _cx: &mut Cx<'_, Student>) {
+        self.load();
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            OPEN | WHAT_IF if self.list.selected().is_none() => Some("No assignment is selected.".into()),
+            CLEAR_WHAT_IF if self.what_if_scores.is_empty() => Some("You have not tried a score.".into()),
+            _ => None,
+        }
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            BACK if self.score_input.is_some() => self.score_input = None,
+            WHAT_IF => self.open_score_input(),
+            CLEAR_WHAT_IF => {
+                self.what_if_scores.clear();
+                self.load();
+            }
+            EXPLAIN_GRADE => cx.push(CourseGradeScreen::new(&self.course)),
+            OPEN => self.open(cx),
+            _ => return self.list.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        match &self.score_input {
+            Some((_, line)) => Some(line),
+            None => Some(&self.list),
+        }
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        match &mut self.score_input {
+            Some((_, line)) => Some(line),
+            None => Some(&mut self.list),
+        }
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match (outcome, self.score_input.is_some()) {
+            (Outcome::Chosen, true) => self.apply_typed_score(cx),
+            (Outcome::Left, true) => self.score_input = None,
+            (Outcome::Chosen, false) => self.try_act(&OPEN, cx),
+            _ => {}
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.list]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(grades) = self.list.live().arrived() {
+            cx.model.grades.insert(self.course.clone(), grades.clone());
+        }
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let area = canvas.pane(area, "Grades", true);
+        let Some(area) = self.list.view_status(area, canvas) else { return };
+        let Some(grades) = self.list.value() else { return };
+        let mut lines = self.summary(grades, model.has_ended(&self.course, canvas.ctx.now_ms), area.width, canvas.ctx);
+        // The summary takes at most half of the height, so that the table has enough space.
+        let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2).max(1.min(area.height));
+        lines.drain(..lines.len().saturating_sub(rows.into()));
+        let below = Rect { y: area.bottom().saturating_sub(rows), height: rows, ..area };
+        let gap = u16::from(area.height > 12);
+        let table = Rect { height: area.height.saturating_sub(rows + gap), ..area };
+        self.list.table().view(table, canvas, self.score_input.is_none());
+        if let Some((slug, line)) = &self.score_input {
+            let possible =
+                grades.rows.iter().find(|row| row.assignment_slug == *slug).map_or(0, |row| row.points_possible);
+            let label = format!("Try a score for {slug} (out of {}): ", text::points(possible));
+            let input_area = Rect { height: below.height.min(1), ..below };
+            line.view(&label, input_area, canvas, true);
+            let rest = Rect { y: below.y + input_area.height, height: below.height - input_area.height, ..below };
+            lines.drain(..1.min(lines.len()));
+            return canvas.lines(rest, lines);
+        }
+        canvas.lines(below, lines);
+    }
+}
+
+/// Formats the total of an assignment group, such as `Homework (weight 40 %) 17.5 / 20` and `87.5 %`.
+fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let (theme, settings) = (ctx.theme, group.settings.clone().unwrap_or_default());
+    let weight = match settings.weight {
+        0 => String::new(),
+        weight if settings.bonus => format!(" (bonus of up to {})", format::percent(Some(weight.into()))),
+        weight => format!(" (weight {})", format::percent(Some(weight.into()))),
+    };
+    let name = Span::styled(format!("{}{weight} ", text::clean(&settings.name)), theme.dim);
+    if (total.current_score, total.current_possible) == (0, 0) {
+        return vec![Line::from(vec![name, Span::styled("nothing graded yet", theme.dim)])];
+    }
+    let score = Span::raw(labels::format_score(total.current_score, total.current_possible));
+    let percent = Percent::of(total.current_score, total.current_possible).map(|percent| percent.0);
+    vec![Line::from(vec![name, score]), Line::styled(format::percent(percent), theme.dim)]
+}
+
+/// Formats the course total, such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
+///
+/// The final grade counts future work as 0 too, so it is left out until the course has ended.
+fn total_facts(total: &v1::CourseTotal, is_what_if: bool, has_ended: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
+    if lectern_grading::contract::is_set_by_hand(total) {
+        let grade = lectern_cli::grading::course_grade::final_grade(total);
+        return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
+    }
+    if !total.problem.is_empty() {
+        return vec![Line::styled("Your course grade cannot be calculated. Press E to see why.", theme.warn)];
+    }
+    let final_text = format!("Final grade {} with missing work as 0", course_grade::final_grade(total));
+    let final_line = total.r#final.filter(|_| has_ended).map(|_| Line::styled(final_text, theme.dim));
+    if total.current.is_none() {
+        // The current grade can also be missing because its formula depends on work that has no score yet.
+        let none = if total.is_score { "No current grade yet. Press E to see why." } else { "No grades yet." };
+        return vec![final_line.filter(|_| total.is_score).unwrap_or_else(|| Line::styled(none, theme.dim))];
+    }
+    let current_text = course_grade::current_grade(total);
+    let (label, grade_style) =
+        if is_what_if { ("Current grade would be ", theme.accent) } else { ("Current grade ", theme.title) };
+    let current_line = Line::from(vec![Span::styled(label, theme.dim), Span::styled(current_text, grade_style)]);
+    [current_line].into_iter().chain(final_line).collect()
+}
+
+fn table() -> Table<v1::MyGrade> {
+    let score = |row: &v1::MyGrade, ctx: &RenderContext| {
+        if let Some(grade) = &row.grade {
+            return Line::raw(labels::format_score(grade.score, row.points_possible));
+        }
+        let label = format!("{} / {}", ctx.glyphs.dash, text::points(row.points_possible));
+        Line::styled(label, ctx.theme.dim)
+    };
+    let bar = |row: &v1::MyGrade, ctx: &RenderContext| {
+        let Some(grade) = row.grade.as_ref().filter(|_| row.points_possible > 0 && !ctx.plain) else {
+            return Line::default();
+        };
+        let style = labels::score_style(grade.score, row.points_possible, None, ctx);
+        Line::from(ctx.meter(grade.score, row.points_possible, 10, style).to_vec())
+    };
+    let columns = vec![
+        Column::new("title", Width::Fill(1), |row: &v1::MyGrade, _| Line::raw(row.title.clone())).min_width(24),
+        Column::new("name", Width::Fixed(10), |row: &v1::MyGrade, _| Line::raw(row.assignment_slug.clone()))
+            .drop_order(2),
+        Column::new("", Width::Fixed(10), bar).drop_order(3),
+        Column::new("score", Width::Fixed(11), score).right(),
+        Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, ctx| Line::from(labels::grade_status(row, ctx)))
+            .drop_order(1),
+    ];
+    Table::new(columns, |row: &v1::MyGrade| row.assignment_slug.clone(), "This course has no assignments yet.")
+}

@@ -1,0 +1,161 @@
+//! The student's grades, their feedback, and regrade requests.
+
+pub mod args;
+pub mod command;
+pub mod course_grade;
+pub mod keys;
+pub mod list;
+pub mod regrade_command;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::grading::{explanation, what_if};
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+
+use crate::app::model::AssignmentRef;
+
+/// The server events that can change the student's grades.
+const GRADE_EVENTS: &[EventKind] =
+    &[EventKind::Assignment, EventKind::Course, EventKind::Grade, EventKind::Grading, EventKind::Submission];
+
+/// The student's grades in a course.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Grades {
+    /// One grade per assignment.
+    pub rows: Vec<v1::MyGrade>,
+    /// The what-if scores that were asked for, and their result.
+    pub what_if: Option<(what_if::Scores, v1::GradeProjection)>,
+    /// The course's assignment groups.
+    pub groups: Vec<v1::AssignmentGroup>,
+    /// The total for each group, followed by the total for ungrouped assignments.
+    pub group_totals: Vec<v1::GroupTotal>,
+    /// The course total.
+    pub total: v1::CourseTotal,
+    /// The grading scale and late penalties.
+    pub policy: v1::GradingPolicy,
+    /// The number of unused late days, or `None` if the course doesn't offer late days.
+    pub late_days_left: Option<u32>,
+    /// The remaining balance of each allowance, such as late days or retakes.
+    pub allowances: Vec<v1::AllowanceBalance>,
+}
+
+/// Reads the student's grades in a course, and the result of any what-if scores.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MyGrades {
+    /// The course's slug.
+    pub course: String,
+    /// The what-if scores.
+    pub scores: what_if::Scores,
+}
+
+impl Query for MyGrades {
+    type Output = Grades;
+    const EVENTS: &[EventKind] = GRADE_EVENTS;
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let (rows, page) = fetch_with(&self.course, &self.scores, session).await?;
+        let what_if =
+            (!self.scores.is_empty()).then(|| (self.scores.clone(), what_if::projection(&rows, &page, &self.scores)));
+        Ok(Grades {
+            rows,
+            what_if,
+            groups: page.groups,
+            group_totals: page.group_totals,
+            total: page.total.unwrap_or_default(),
+            policy: page.policy.unwrap_or_default(),
+            late_days_left: page.late_days_left,
+            allowances: page.allowances,
+        })
+    }
+}
+
+impl MyGrades {
+    /// Creates the query for the course with this slug, without what-if scores.
+    pub fn of(course: &str) -> Self {
+        Self { course: course.to_owned(), scores: what_if::Scores::new() }
+    }
+}
+
+/// Fetches all of the student's grades in a course. Also returns the last page, which holds the totals.
+pub async fn fetch_all(course: &str, session: &Session) -> Result<(Vec<v1::MyGrade>, v1::ListMyGradesResponse)> {
+    fetch_with(course, &what_if::Scores::new(), session).await
+}
+
+async fn fetch_with(
+    course: &str,
+    scores: &what_if::Scores,
+    session: &Session,
+) -> Result<(Vec<v1::MyGrade>, v1::ListMyGradesResponse)> {
+    let mut request = v1::ListMyGradesRequest {
+        course: course.to_owned(),
+        what_if: what_if::to_request(scores),
+        ..Default::default()
+    };
+    let mut grades = Vec::new();
+    loop {
+        let mut page = session.call(request.clone()).await?;
+        grades.append(&mut page.grades);
+        if page.next_page_token.is_empty() {
+            return Ok((grades, page));
+        }
+        request.page_token = page.next_page_token;
+    }
+}
+
+/// How the student's grade in the course with this slug was calculated.
+#[derive(Clone, Debug, PartialEq)]
+pub struct CourseGrade(pub String);
+
+impl Query for CourseGrade {
+    type Output = v1::ExplainCourseGradeResponse;
+    const EVENTS: &[EventKind] = GRADE_EVENTS;
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.call(v1::ExplainCourseGradeRequest { course: self.0.clone(), ..Default::default() }).await
+    }
+}
+
+/// An explanation of the student's score in an assignment, if the server provides one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Explanation(pub AssignmentRef);
+
+impl Query for Explanation {
+    type Output = Option<v1::ScoreExplanation>;
+    const EVENTS: &[EventKind] = GRADE_EVENTS;
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok(explanation::try_fetch(&self.0, "", session).await)
+    }
+}
+
+/// The student's regrade requests in the course with this slug.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Regrades(pub String);
+
+impl Query for Regrades {
+    type Output = Vec<v1::Thread>;
+    const EVENTS: &[EventKind] = &[EventKind::Grade, EventKind::ReadState, EventKind::Thread];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        session.list(v1::ListRegradesRequest { course: self.0.clone(), ..Default::default() }).await
+    }
+}

@@ -1,0 +1,25 @@
+//! The `regrade request` and `regrade list` subcommands.
+
+use lectern_cli::courses::section::SectionArg;
+use lectern_cli::grading::regrade;
+use lectern_proto::v1;
+use lectern_session::{Result, Session};
+
+use super::args::RegradeCommand;
+
+pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
+    match command {
+        RegradeCommand::Request { assignment, criterion, body } => {
+            let request = v1::RequestRegradeRequest {
+                course: assignment.course,
+                assignment: assignment.assignment,
+                criterion,
+                body: body.read()?,
+            };
+            regrade::show(&session.call(request).await?.thread.unwrap_or_default(), regrade::STAFF, session)
+        }
+        RegradeCommand::List { course } => {
+            regrade::list(&course, false, false, regrade::STAFF, &SectionArg::default(), session).await
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Tests for the grade screen, which shows the grader's comments in the student's code.
+
+use lectern_proto::v1;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared;
+use lectern_tui_kit::shared::discussion;
+use lectern_tui_kit::testkit::{Harness, check_picture};
+use lectern_tui_kit::theme::ThemeName;
+
+use crate::app::effects::Effect;
+use crate::app::model::AssignmentRef;
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::grades::{MyGrades, Regrades};
+use crate::submissions::{Attempts, MyAttempts};
+use crate::tests::fixtures::{file, grades, rubric_scores};
+use crate::tests::pictures::{model, snapshot};
+use crate::tests::server::{Call, ServerMode};
+use crate::tests::{NOW_MS, docs};
+
+fn answer(call: &mut Call<'_>) {
+    let comment = |name: &str, line, text: &str| v1::LineComment {
+        file_id: format!("file-{name}"),
+        line,
+        text: text.into(),
+        author: Some(v1::PersonRef { name: "Marguerite".into(), ..Default::default() }),
+        ..Default::default()
+    };
+    call.query(|_: &MyGrades| {
+        let mut grades = grades();
+        grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
+        grades
+    });
+    call.query(|_: &MyAttempts| {
+        let files = ["main.py", "sort.py", "swap.py"].map(|name| file(name, 212)).into();
+        let line_comments =
+            vec![comment("sort.py", 6, "This swaps equal elements."), comment("swap.py", 1, "A clear name.")];
+        let graded = v1::Submission { attempt: 1, files, line_comments, ..Default::default() };
+        Attempts { attempts: vec![graded], ..Default::default() }
+    });
+    call.query(|_: &Regrades| Vec::new());
+}
+
+/// Opens the feedback from a graded assignment's screen.
+fn open_feedback(ctx: RenderContext) -> Harness<Student> {
+    let screen = AssignmentScreen::new(AssignmentRef::new("cs101", "hw0"));
+    let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+    harness.serve_with(&mut ServerMode::Ready, answer);
+    harness.keys("v");
+    harness.serve_with(&mut ServerMode::Ready, answer);
+    harness
+}
+
+#[test]
+fn feedback_screen_matches_snapshot() {
+    snapshot("feedback", open_feedback);
+    check_picture(docs(), "feedback", |ctx| {
+        let mut harness = open_feedback(ctx);
+        harness.size = (100, 23);
+        harness
+    });
+}
+
+#[test]
+fn comment_is_shown_below_its_line() {
+    let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
+    harness.size = (120, 40);
+    let screen = harness.screen();
+    let mut rows = screen.lines().skip_while(|row| !row.contains("if numbers[i] >="));
+    assert!(rows.nth(1).is_some_and(|row| row.contains("╰ This swaps equal elements.")), "{screen}");
+    harness.keys("]");
+    harness.serve_with(&mut ServerMode::Ready, answer);
+    harness.assert_shows("A clear name.");
+}
+
+#[test]
+fn regrade_request_includes_selected_criterion() {
+    let mut harness = open_feedback(RenderContext::new(ThemeName::Dark, false));
+    harness.keys("2 G r");
+    harness.type_text("See line 6.");
+    harness.keys("ctrl-s");
+    let sent = harness.effects().find_map(|effect| match effect {
+        Effect::Shared(shared::Effect::Discussion(change @ discussion::Effect::Change { .. })) => {
+            Some(format!("{change:?}"))
+        }
+        _ => None,
+    });
+    assert!(sent.expect("the request is sent").contains("criterion: \"why\""));
+}

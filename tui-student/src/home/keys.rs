@@ -1,0 +1,47 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, LIST, PANEL_KEYS, Scope};
+use lectern_tui_kit::shared::{account, calendar, notifications, search};
+
+use crate::ui::keys::{TESTS, TUTOR_KEY};
+
+/// Moves to the next section of the home screen.
+pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");
+/// Moves to the previous section of the home screen.
+pub const PREVIOUS_SECTION: Action =
+    Action::new("previous-section", &["shift-tab"], "previous panel", "Go to the previous panel.");
+/// Opens the outbox, which lists the submissions queued on this machine.
+pub const OUTBOX: Action = Action::new("outbox", &["Q"], "outbox", "Show unsent work that is queued on this machine.");
+/// Opens the list of the user's ssh keys.
+pub const SSH_KEYS: Action =
+    Action::new("ssh-keys", &["K"], "ssh keys", "Show your public keys for ssh, to add or remove one.");
+/// Signs the user out on this machine.
+pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this machine.");
+/// The actions on the home screen.
+pub const HOME: Group = Group {
+    name: "home",
+    title: "Home",
+    actions: &[
+        TESTS,
+        NEXT_SECTION,
+        PREVIOUS_SECTION,
+        notifications::NOTIFICATIONS,
+        search::SEARCH,
+        calendar::CALENDAR,
+        OUTBOX,
+        ATTEND,
+        account::JOIN,
+        account::DECLINE,
+        account::TOKENS,
+        SSH_KEYS,
+        account::CHANGE_PASSWORD,
+        account::TIME_ZONE,
+        SIGN_OUT,
+    ],
+};
+/// The home screen.
+pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&TUTOR_KEY, &HOME, &PANEL_KEYS, &LIST] };
+
+/// Opens the form for a room code.
+pub const ATTEND: Action =
+    Action::new("attend", &["H"], "attend …", "Check in to a lecture or lab with its room code.");

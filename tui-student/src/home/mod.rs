@@ -1,0 +1,26 @@
+//! The first screen: what is due, unread and graded.
+
+pub mod cache;
+pub mod keys;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::courses::home;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+
+/// The courses, due work, notifications and recent grades. Nearly every event changes them, so the screen decides
+/// when to reload.
+#[derive(Clone, Debug, PartialEq)]
+pub struct HomeData;
+
+impl Query for HomeData {
+    type Output = v1::GetHomeResponse;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        home::get(session).await
+    }
+}

@@ -1,0 +1,660 @@
+//! The home screen. It shows the week, the to-do list, courses, unread items and latest grades, with a preview of the selected
+//! row.
+
+mod layout;
+mod preview;
+mod tables;
+pub mod task;
+mod week;
+
+use std::cell::Cell;
+use std::collections::BTreeSet;
+
+use crossterm::event::{MouseEvent, MouseEventKind};
+use lectern_cli::courses::home::deadline;
+use lectern_client::WatchItem;
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, BOTTOM, DOWN, OPEN, REFRESH, Scope, TOP, UP, panel_index};
+use lectern_tui_kit::list_screen::ListScreen;
+use lectern_tui_kit::operation::{Live, LiveData, Ticket};
+use lectern_tui_kit::program::concerns;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::shared::account;
+use lectern_tui_kit::shared::calendar::{CALENDAR, CalendarScreen};
+use lectern_tui_kit::shared::courses::CourseRow;
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
+use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
+use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
+use lectern_tui_kit::widgets::Part;
+use lectern_tui_kit::widgets::preview::content_width;
+use lectern_tui_kit::widgets::table::Table;
+use lectern_tui_kit::{placeholders, shared, text};
+use ratatui::layout::{Position, Rect};
+use ratatui::text::{Line, Span};
+
+use crate::app::effects::{Effect, Message};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::open;
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::courses;
+use crate::grades::screen::GradeScreen;
+use crate::home::HomeData;
+use crate::home::keys::{ATTEND, HOME_SCOPE, NEXT_SECTION, OUTBOX, PREVIOUS_SECTION, SIGN_OUT, SSH_KEYS};
+use crate::quizzes::QuizOverview;
+use crate::quizzes::screen::sheet;
+use crate::quizzes::screen::view::timer_changes_at;
+use crate::ssh_keys::screen::Keys;
+use crate::submit::outbox::screen::OutboxListing;
+use crate::ui::keys::TESTS;
+use crate::workbench::screen::Workbench;
+use tables::{CourseEntry, courses_table, grades_table, unread_table};
+use task::Task;
+
+/// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
+const STEP_BACK: usize = Section::ALL.len() - 1;
+
+/// A section of the home screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Section {
+    Due,
+    Courses,
+    Unread,
+    Grades,
+}
+
+impl Section {
+    const ALL: [Self; 4] = [Self::Due, Self::Courses, Self::Unread, Self::Grades];
+
+    fn title(self) -> &'static str {
+        match self {
+            Self::Due => "To do",
+            Self::Courses => "Courses",
+            Self::Unread => "Unread",
+            Self::Grades => "Latest grades",
+        }
+    }
+}
+
+/// The home screen, which the student sees after signing in.
+#[expect(clippy::struct_field_names, reason = "`home` holds the GetHome response")]
+pub struct Home {
+    home: Live<HomeData>,
+    /// The timestamp of the displayed data, if that data came from the local cache.
+    cached_at_ms: Option<i64>,
+    due: Table<Task>,
+    courses: Table<CourseEntry>,
+    /// Whether past courses are shown.
+    show_past_courses: bool,
+    invitation_reply: account::InvitationPrompt,
+    unread: Table<v1::UnreadItem>,
+    grades: Table<v1::HomeGrade>,
+    focus: Section,
+    /// The area in which each section was last drawn. Used to find the section under the mouse.
+    areas: Cell<[Rect; 4]>,
+    /// Whether the screen is wide enough for a preview beside the sections.
+    is_wide: Cell<bool>,
+    /// The preview needs each course's assignments. This set holds the slugs of the courses for which they have already
+    /// been requested.
+    requested_courses: BTreeSet<String>,
+    /// The quiz attempts in progress.
+    running_attempts: task::RunningAttempts,
+    quiz_requests: Vec<Ticket<v1::GetQuizResponse>>,
+    sign_out_prompt: RequestId,
+}
+
+impl Default for Home {
+    fn default() -> Self {
+        Self {
+            home: Live::default(),
+            cached_at_ms: None,
+            due: task::table(),
+            courses: courses_table(),
+            show_past_courses: false,
+            invitation_reply: account::InvitationPrompt::default(),
+            unread: unread_table(),
+            grades: grades_table(),
+            focus: Section::Due,
+            areas: Cell::default(),
+            is_wide: Cell::default(),
+            requested_courses: BTreeSet::new(),
+            running_attempts: task::RunningAttempts::new(),
+            quiz_requests: Vec::new(),
+            sign_out_prompt: RequestId::default(),
+        }
+    }
+}
+
+impl Home {
+    fn load(&mut self, cx: &mut Cx<'_, Student>) {
+        cx.model.stale_home.is_stale = false;
+        self.home.set_next(HomeData);
+    }
+
+    /// Fills the tables from the loaded data. If the focused section is now hidden, moves the focus to another section.
+    fn update_tables(&mut self, cx: &Cx<'_, Student>) {
+        let home = self.home.value().cloned().unwrap_or_default();
+        self.courses.set_rows(tables::course_entries(&home, self.show_past_courses));
+        self.due.set_rows(task::tasks(&home, cx.model, &self.running_attempts, cx.now_ms));
+        let mut unread = home.unread;
+        unread.sort_by_key(|item| item.announcement_id.is_empty());
+        self.unread.set_rows(unread);
+        // A meeting that doesn't count has the score 0 of 0.
+        self.grades.set_rows(home.grades.into_iter().filter(|it| it.points_possible != 0 || it.score != 0).collect());
+        if !self.is_shown(self.focus) {
+            self.move_focus(1);
+        }
+    }
+
+    /// Requests the assignments of the selected task's course, because the preview needs them. The request is made only
+    /// once per course.
+    fn load_preview_data(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(course) = self.unrequested_course(cx.model) {
+            cx.start(courses::cache_assignments(&course));
+            self.requested_courses.insert(course);
+        }
+    }
+
+    /// Returns the course whose assignments must be loaded for the preview. Returns `None` if they aren't needed or
+    /// were already requested.
+    fn unrequested_course(&self, model: &Model) -> Option<String> {
+        let task = self.due.selected().filter(|_| self.focus == Section::Due && self.is_wide.get())?;
+        let course = &task.item.course_slug;
+        (model.assignment(&task.assignment_ref()).is_none() && !self.requested_courses.contains(course))
+            .then(|| course.clone())
+    }
+
+    /// Requests the attempt for each quiz in progress, unless that attempt is already loaded.
+    fn load_running_quizzes(&mut self, cx: &mut Cx<'_, Student>) {
+        let running = self.due.rows().iter().filter(|task| task.item.under_way && task.attempt.is_none());
+        self.quiz_requests = running.map(|task| cx.fetch(QuizOverview(task.assignment_ref()))).collect();
+    }
+
+    /// Returns true if `section` is visible. The unread section is hidden while it is empty.
+    fn is_shown(&self, section: Section) -> bool {
+        section != Section::Unread || !self.unread.rows().is_empty()
+    }
+
+    fn selected_course(&self) -> Option<&CourseRow> {
+        self.courses.selected().map(|entry| &entry.row)
+    }
+
+    /// Returns the selected task if it has test results.
+    fn tested_task(&self) -> Option<&Task> {
+        self.due.selected().filter(|task| self.focus == Section::Due && task.item.tests.is_some())
+    }
+
+    fn count(&self, section: Section) -> usize {
+        match section {
+            Section::Due => self.due.rows().len(),
+            Section::Courses => self.courses.rows().len(),
+            Section::Unread => self.unread.rows().len(),
+            Section::Grades => self.grades.rows().len(),
+        }
+    }
+
+    /// Moves the focus forward by `step` sections, wrapping around and skipping hidden sections.
+    fn move_focus(&mut self, step: usize) {
+        let count = Section::ALL.len();
+        let mut at = Section::ALL.iter().position(|section| *section == self.focus).unwrap_or(0);
+        loop {
+            at = (at + step) % count;
+            self.focus = Section::ALL[at];
+            if self.is_shown(self.focus) {
+                return;
+            }
+        }
+    }
+
+    /// Moves the selection up or down. Moving past the first or last row continues in the neighbouring section.
+    fn move_selection(&mut self, action: &Action) {
+        let (position, count) = match self.focus {
+            Section::Due => (self.due.position(), self.due.shown_count()),
+            Section::Courses => (self.courses.position(), self.courses.shown_count()),
+            Section::Unread => (self.unread.position(), self.unread.shown_count()),
+            Section::Grades => (self.grades.position(), self.grades.shown_count()),
+        };
+        match *action {
+            DOWN if position + 1 >= count && self.focus != Section::Grades => {
+                self.move_focus(1);
+                self.focused_table().act(&TOP);
+            }
+            UP if position == 0 && self.focus != Section::Due => {
+                self.move_focus(STEP_BACK);
+                self.focused_table().act(&BOTTOM);
+            }
+            _ => drop(self.focused_table().act(action)),
+        }
+    }
+
+    fn focused_table(&mut self) -> &mut dyn Part {
+        match self.focus {
+            Section::Due => &mut self.due,
+            Section::Courses => &mut self.courses,
+            Section::Unread => &mut self.unread,
+            Section::Grades => &mut self.grades,
+        }
+    }
+
+    fn open(&mut self, cx: &mut Cx<'_, Student>) {
+        match self.focus {
+            Section::Due => {
+                if let Some(task) = self.due.selected() {
+                    cx.push(AssignmentScreen::new(task.assignment_ref()));
+                }
+            }
+            Section::Courses => {
+                self.open_course(cx);
+            }
+            Section::Unread => {
+                if let Some(item) = self.unread.selected() {
+                    open_unread(item, cx);
+                }
+            }
+            Section::Grades => {
+                if let Some(grade) = self.grades.selected() {
+                    cx.push(GradeScreen::new(AssignmentRef::new(&grade.course_slug, &grade.assignment_slug)));
+                }
+            }
+        }
+    }
+
+    fn open_course(&mut self, cx: &mut Cx<'_, Student>) {
+        match self.courses.selected().map(|entry| &entry.row) {
+            Some(CourseRow::Open(course)) => open::course(&course.slug, cx),
+            Some(CourseRow::Past { .. }) => {
+                self.show_past_courses = !self.show_past_courses;
+                self.update_tables(cx);
+            }
+            Some(row @ CourseRow::Closed(course)) => match row.invitation() {
+                Some(invitation) => self.invitation_reply.ask(invitation, true, cx),
+                None => cx
+                    .toast(Tone::Plain, format!("Your enrolment in {} is inactive. Ask your instructor.", course.slug)),
+            },
+            None => {}
+        }
+    }
+
+    /// Returns the selected course invitation, if the courses section has the focus.
+    fn selected_invitation(&self) -> Option<&v1::ClosedCourse> {
+        self.selected_course().filter(|_| self.focus == Section::Courses).and_then(CourseRow::invitation)
+    }
+
+    fn ask_to_sign_out(&mut self, cx: &mut Cx<'_, Student>) {
+        let drafts = if lectern_session::guest::is_on() {
+            "Drafts stay on the server."
+        } else {
+            "Drafts stay on this machine and on the server."
+        };
+        let sending: Vec<String> = cx.model.sending.iter().map(ToString::to_string).collect();
+        let consequence = if sending.is_empty() {
+            drafts.into()
+        } else {
+            format!("NOT submitted yet, and sent only while you are signed in: {}. {drafts}", sending.join(", "))
+        };
+        let question = format!("Sign out {}?", cx.model.account.username);
+        self.sign_out_prompt = cx.confirm(Confirm { question, consequence, yes: "sign out".into() });
+    }
+
+    fn show_loaded(&mut self, home: v1::GetHomeResponse, cx: &mut Cx<'_, Student>) {
+        // If the user hasn't moved the selection while viewing cached data, select the first row again. The new data
+        // may have a different first row.
+        let is_untouched = self.cached_at_ms.take().is_some() && self.focus == Section::Due && self.due.position() == 0;
+        cx.set_cluster_time(home.now_ms);
+        if let Some(user) = &home.user {
+            cx.model.account.username.clone_from(&user.username);
+        }
+        cx.request(Effect::SaveHome(Box::new(home.clone())));
+        cx.model.home = Some(home);
+        self.update_tables(cx);
+        if is_untouched {
+            self.due.act(&TOP);
+            self.unread.act(&TOP);
+        }
+        self.load_preview_data(cx);
+        self.load_running_quizzes(cx);
+    }
+
+    /// Shows the locally cached home data until the server responds.
+    fn show_cached(&mut self, home: v1::GetHomeResponse, cx: &mut Cx<'_, Student>) {
+        if self.home.value().is_none() {
+            self.cached_at_ms = Some(home.now_ms);
+            cx.model.home = Some(home.clone());
+            self.home.put(home);
+            self.update_tables(cx);
+        }
+    }
+
+    fn view_section(&self, section: Section, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
+        let focused = self.focus == section;
+        let number = section as usize + 1;
+        let unread: u32 = self.courses.rows().iter().map(|entry| entry.unread).sum();
+        let title = match section {
+            Section::Unread if self.courses.rows().iter().any(|entry| entry.has_more) => {
+                format!("Unread: {unread} (! lists all)")
+            }
+            Section::Unread => format!("Unread: {unread}"),
+            _ => section.title().to_owned(),
+        };
+        let inner = if framed {
+            canvas.numbered_pane(area, number, &title, focused)
+        } else {
+            let theme = canvas.ctx.theme;
+            let style = if focused { theme.accent } else { theme.title };
+            let count = if section == Section::Unread { String::new() } else { format!("  {}", self.count(section)) };
+            let count = Span::styled(count, theme.dim);
+            canvas.line(area, Line::from(vec![Span::styled(format!("{number} {title}"), style), count]));
+            Rect { y: area.y.saturating_add(1), height: area.height.saturating_sub(1), ..area }
+        };
+        match section {
+            Section::Due => self.due.view(inner, canvas, focused),
+            Section::Courses => self.courses.view(inner, canvas, focused),
+            Section::Unread => self.unread.view(inner, canvas, focused),
+            Section::Grades => self.grades.view(inner, canvas, focused),
+        }
+    }
+
+    /// Returns the height that a section needs for its frame, its column headings and its rows. An empty section needs
+    /// one row for its placeholder, and a hidden section has height 0.
+    fn section_height(&self, section: Section) -> u16 {
+        match self.count(section) {
+            _ if !self.is_shown(section) => 0,
+            0 => 4,
+            count => u16::try_from(count).unwrap_or(u16::MAX).saturating_add(3),
+        }
+    }
+
+    fn view_preview(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let (width, ctx) = (content_width(area), canvas.ctx);
+        let preview = match self.focus {
+            Section::Due => self.due.selected().map(|task| preview::for_task(task, model, width, ctx)),
+            Section::Courses => {
+                let tasks = || self.due.rows().iter();
+                self.selected_course().map(|row| preview::for_course(row, tasks(), width, ctx))
+            }
+            Section::Unread => self.unread.selected().map(|item| preview::for_unread(item, width, ctx)),
+            Section::Grades => self.grades.selected().map(|grade| preview::for_grade(grade, width, ctx)),
+        };
+        if let Some(preview) = preview {
+            preview.view(area, canvas);
+        }
+    }
+
+    /// Draws the cached data's timestamp on the bottom row, and returns the area above that row.
+    fn view_cache_notice(&self, cached_at_ms: i64, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+        let (theme, time) = (canvas.ctx.theme, canvas.ctx.time(cached_at_ms));
+        let (message, style) = if self.home.remote().failure().is_some() {
+            (format!("As of {time}. The server does not answer. You can write drafts."), theme.warn)
+        } else {
+            (format!("As of {time}. Loading {}", canvas.ctx.glyphs.ellipsis), theme.dim)
+        };
+        canvas.line(Rect { y: area.bottom().saturating_sub(1), height: 1, ..area }, Line::styled(message, style));
+        Rect { height: area.height.saturating_sub(1), ..area }
+    }
+
+    /// Draws a warning on the bottom row if the outbox contains work, and returns the remaining area.
+    fn view_outbox_warning(model: &Model, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
+        let message = match model.queued.len() {
+            0 => return area,
+            1 => "Work for 1 assignment is queued here, NOT submitted. Press Q for the outbox.".to_owned(),
+            count => format!("Work for {count} assignments is queued here, NOT submitted. Press Q for the outbox."),
+        };
+        let last = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
+        canvas.line(last, Line::styled(message, canvas.ctx.theme.bad));
+        Rect { height: area.height.saturating_sub(1), ..area }
+    }
+
+    fn view_all(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let focused = Section::ALL.iter().position(|section| *section == self.focus).unwrap_or(0);
+        let area = week::view(self.due.rows(), area, canvas);
+        let layout =
+            layout::divide(area, Section::ALL.map(|section| self.section_height(section)), focused, canvas.ctx);
+        for (section, area) in Section::ALL.into_iter().zip(layout.sections) {
+            if area.height > 0 {
+                self.view_section(section, area, layout.framed, canvas);
+            }
+        }
+        if let Some(area) = layout.preview {
+            self.view_preview(model, area, canvas);
+        }
+        self.areas.set(layout.sections);
+    }
+}
+
+impl Screen<Student> for Home {
+    fn scope(&self) -> &'static Scope {
+        &HOME_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "home".into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        let reason = match *action {
+            account::DECLINE if self.selected_invitation().is_none() => "No invitation is selected.",
+            TESTS if self.tested_task().is_none() => "Select work that has test results.",
+            _ if panel_index(action).is_some_and(|at| at >= Section::ALL.len()) => "There is no such panel.",
+            _ if panel_index(action).is_some_and(|at| !self.is_shown(Section::ALL[at])) => "Nothing is unread.",
+            _ => return None,
+        };
+        Some(reason.into())
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        if account::require_sign_in(cx) {
+            return;
+        }
+        if let Some(home) = &cx.model.home {
+            self.home.put(home.clone());
+        }
+        self.update_tables(cx);
+        if cx.model.home.is_none() {
+            cx.request(Effect::LastHome { username: cx.model.account.username.clone() });
+        }
+        self.load(cx);
+        cx.run(Effect::Follow);
+        cx.run(Effect::SendQueued { username: cx.model.account.username.clone() });
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
+        self.running_attempts.clear();
+        self.update_tables(cx);
+        self.load(cx);
+    }
+
+    fn model_changed(&mut self, cx: &mut Cx<'_, Student>) {
+        self.update_tables(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            OPEN => self.open(cx),
+            REFRESH => self.load(cx),
+            NEXT_SECTION => self.move_focus(1),
+            PREVIOUS_SECTION => self.move_focus(STEP_BACK),
+            DOWN | UP => {
+                self.move_selection(action);
+                self.load_preview_data(cx);
+            }
+            account::JOIN => cx.push(account::Join::default()),
+            account::DECLINE => {
+                if let Some(invitation) = self.selected_invitation().cloned() {
+                    self.invitation_reply.ask(&invitation, false, cx);
+                }
+            }
+            account::TOKENS => cx.push(ListScreen::new(account::Tokens::default())),
+            SSH_KEYS => cx.push(ListScreen::new(Keys::default())),
+            NOTIFICATIONS => cx.push(ListScreen::new(NotificationList::default())),
+            SEARCH => cx.push(SearchScreen::new("")),
+            CALENDAR => cx.push(CalendarScreen::default()),
+            ATTEND => cx.push(crate::attendance::screen::AttendScreen::default()),
+            OUTBOX => cx.push(ListScreen::new(OutboxListing::new(&cx.model.account.username))),
+            account::CHANGE_PASSWORD => cx.push(account::NewPassword::default()),
+            account::TIME_ZONE => cx.push(account::Zone::new(cx.model.home.as_ref())),
+            SIGN_OUT => self.ask_to_sign_out(cx),
+            TESTS => {
+                if let Some(task) = self.tested_task() {
+                    cx.push(Workbench::new(task.assignment_ref()));
+                }
+            }
+            _ => match panel_index(action).and_then(|at| Section::ALL.get(at).copied()) {
+                Some(section) => self.focus = section,
+                None => return self.focused_table().act(action),
+            },
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        // Only the focused table gets keys. A filter that was started in another section resumes when that section is
+        // focused again.
+        Some(match self.focus {
+            Section::Due => &self.due,
+            Section::Courses => &self.courses,
+            Section::Unread => &self.unread,
+            Section::Grades => &self.grades,
+        })
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(self.focused_table())
+    }
+
+    fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
+        let at = Position::new(event.column, event.row);
+        let hit = self.areas.get().iter().position(|area| area.contains(at));
+        let Some(section) = hit.map(|at| Section::ALL[at]) else { return };
+        // The first click on a section only focuses the section. A row opens only if it is already selected when the
+        // user clicks it.
+        let had_focus = section == self.focus;
+        if had_focus || matches!(event.kind, MouseEventKind::Down(_)) {
+            self.focus = section;
+            let outcome = self.focused_table().mouse(event);
+            if had_focus {
+                self.on_outcome(outcome, cx);
+            }
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.home]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(home) = self.home.arrived().cloned() {
+            self.show_loaded(home, cx);
+        }
+        if let Some(Ok(found)) = self.quiz_requests.iter_mut().find_map(Ticket::take) {
+            let quiz = found.quiz.unwrap_or_default();
+            let running = found.attempts.into_iter().find(sheet::is_open);
+            self.running_attempts.extend(running.map(|it| (AssignmentRef::new(&quiz.course_slug, &quiz.slug), it)));
+            self.update_tables(cx);
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        match message {
+            Message::LastHome(Some(home)) => self.show_cached(*home, cx),
+            Message::Shared(shared::Message::Account(account::Message::SignOutFinished(left))) => match left {
+                Ok(()) => {
+                    cx.run(Effect::ForgetHome { username: cx.model.account.username.clone() });
+                    account::finish_sign_out(cx);
+                }
+                Err(failure) => {
+                    cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)));
+                }
+            },
+            Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
+                if self.invitation_reply.finish(request, answer, cx) {
+                    self.load(cx);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
+        if request == self.sign_out_prompt {
+            cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
+        }
+        self.invitation_reply.confirmed(request, cx);
+    }
+
+    fn changed(&mut self, change: &WatchItem, cx: &mut Cx<'_, Student>) {
+        let kind = if let WatchItem::Event(event) = change { Some(event.kind()) } else { None };
+        if kind.is_none_or(|kind| kind == v1::EventKind::Assignment) {
+            self.requested_courses.clear();
+        }
+        if kind != Some(v1::EventKind::Audit) {
+            self.load(cx);
+        }
+    }
+
+    /// Other screens take the list of courses from the home.
+    fn needs_while_hidden(&self, change: &WatchItem, _model: &Model) -> bool {
+        matches!(change, WatchItem::Event(_))
+            && concerns(change, None, &[v1::EventKind::Course, v1::EventKind::Enrollment])
+    }
+
+    fn is_home(&self) -> bool {
+        true
+    }
+
+    fn woke(&mut self, cx: &mut Cx<'_, Student>) {
+        self.load_preview_data(cx);
+    }
+
+    fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
+        // We only learn while drawing that the window has become wide enough for the preview. Wake up immediately to
+        // load the preview's data.
+        if self.unrequested_course(model).is_some() {
+            return Some(now_ms);
+        }
+        let tasks = self.due.rows().iter();
+        let dates = tasks.clone().filter_map(|task| deadline(&task.item));
+        let ends = tasks.filter_map(|task| task.attempt.as_ref()?.ends_at_ms);
+        let dates = dates.map(|due| text::relative_time_changes_at(due, now_ms));
+        dates.chain(ends.map(|end| timer_changes_at(end, now_ms))).min().map(|at| at.min(week::changes_at(now_ms)))
+    }
+
+    fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        self.is_wide.set(layout::is_wide(area, canvas.ctx));
+        let area = Self::view_outbox_warning(model, area, canvas);
+        let content_area = match self.cached_at_ms {
+            Some(cached_at_ms) => Some(self.view_cache_notice(cached_at_ms, area, canvas)),
+            None => placeholders::draw_load_state(self.home.remote(), "your courses", area, canvas),
+        };
+        if let Some(area) = content_area {
+            self.view_all(model, area, canvas);
+        }
+    }
+}
+
+/// Opens an unread item. Threads, grades and assignments have their own screens. For an announcement or a material,
+/// opens the matching tab of the course screen.
+fn open_unread(item: &v1::UnreadItem, cx: &mut Cx<'_, Student>) {
+    let assignment_ref = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
+    match item.kind() {
+        v1::NotificationKind::Grade => return cx.push(GradeScreen::new(assignment_ref)),
+        v1::NotificationKind::Dates
+        | v1::NotificationKind::Extension
+        | v1::NotificationKind::TimeDeclined
+        | v1::NotificationKind::Assignment
+        | v1::NotificationKind::Starter => {
+            return cx.push(AssignmentScreen::new(assignment_ref));
+        }
+        v1::NotificationKind::Material => return open::materials(&item.course_slug, cx),
+        _ if item.thread_number == 0 => return open::announcements(&item.course_slug, cx),
+        _ => {}
+    }
+    let thread = v1::Thread {
+        course_slug: item.course_slug.clone(),
+        number: item.thread_number,
+        title: item.title.clone(),
+        ..Default::default()
+    };
+    cx.push(ThreadScreen::new(thread, None, Role::Student));
+}

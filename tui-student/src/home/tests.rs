@@ -1,0 +1,217 @@
+//! Tests for the home screen: the to-do list, its local cache, and offline use.
+
+use lectern_client::Link;
+use lectern_proto::v1;
+use lectern_tui_kit::testkit::Harness;
+
+use crate::app::course_screen::Course;
+use crate::app::effects::{Effect, Message};
+use crate::app::program::Student;
+use crate::assignments::screen::AssignmentScreen;
+use crate::courses::{AssignmentList, SavedAssignment};
+use crate::home::HomeData;
+use crate::home::screen::Home;
+use crate::quizzes;
+use crate::quizzes::QuizOverview;
+use crate::tests::fixtures::{assignments, home};
+use crate::tests::flows::settle;
+use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
+use crate::tests::{HOUR_MS, NOW_MS, open, pending, sample_assignment};
+
+/// Opens the home screen, with `response` as the server's reply.
+fn open_home(response: &v1::GetHomeResponse) -> Harness<Student> {
+    let mut harness = open(Home::default());
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &HomeData| response.clone()));
+    harness
+}
+
+/// Returns the row of the to-do list that contains `text`.
+fn line_containing<'a>(screen: &'a str, text: &str) -> &'a str {
+    let mut rows = screen.lines().skip_while(|line| !line.contains("To do"));
+    rows.find(|line| line.contains(text)).unwrap_or_else(|| panic!("`{text}` is not on:\n{screen}"))
+}
+
+#[test]
+fn work_with_failing_tests_is_flagged() {
+    let mut harness = open_home(&home());
+    let screen = harness.screen();
+    let row = line_containing(&screen, "Linked lists");
+    assert!(row.contains("FIX") && row.contains("tests ■■□□□ 4/10"), "{screen}");
+    harness.assert_hides("t tests");
+    harness.keys("j j t");
+    harness.assert_shows("home / cs101/hw3/tests");
+}
+
+#[test]
+fn digits_focus_panels() {
+    let mut harness = open_home(&home());
+    harness.keys("4");
+    assert!(line_containing(&harness.screen(), "A first").contains('▸'), "{}", harness.screen());
+    assert_eq!(harness.screen().matches('▸').count(), 1);
+}
+
+#[test]
+fn finder_previews_and_opens_material() {
+    let mut harness = open_home(&home());
+    harness.keys(":");
+    harness.type_text("how this");
+    settle(&mut harness);
+    harness.assert_shows("when equal elements keep their order");
+    harness.keys("enter");
+    harness.assert_hides("Search pages");
+    assert!(harness.screen().starts_with("home / "), "{}", harness.screen());
+}
+
+#[test]
+fn saved_assignment_is_shown_offline() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    harness
+        .serve_with(&mut ServerMode::Failing, |call| call.query(|_: &SavedAssignment| Some(assignments().remove(2))));
+    harness.assert_shows("Write a function that");
+    harness.assert_shows("This may be out of date");
+}
+
+#[test]
+fn failed_tab_reloads_after_outage() {
+    let mut harness = open(Course::materials("cs101"));
+    harness.link(Link::Down { reason: "gone".into() });
+    harness.serve(&mut ServerMode::Failing);
+    harness.assert_shows("Could not load");
+    harness.advance_time(5_000);
+    harness.link(Link::Up { node: "a".into(), leader: None });
+    settle(&mut harness);
+    harness.assert_shows("How this course works");
+}
+
+#[test]
+fn queued_work_is_shown_as_urgent_and_not_submitted() {
+    let mut submitted = home();
+    submitted.due[1] =
+        v1::DueItem { submitted: true, due_at_ms: Some(NOW_MS + 99 * HOUR_MS), ..submitted.due[1].clone() };
+    let mut harness = open(Home::default());
+    let sending =
+        harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("the submission queue is checked");
+    harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &HomeData| submitted.clone()));
+    assert!(line_containing(&harness.screen(), "Sorting a list  ").contains("DONE"), "{}", harness.screen());
+    // The home screen updates without another request to the server.
+    harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
+    let screen = harness.screen();
+    let queued = line_containing(&screen, "Sorting a list  ");
+    assert!(queued.contains("NOW") && queued.contains("NOT submitted"), "{screen}");
+}
+
+#[test]
+fn running_quiz_shows_time_left() {
+    let mut response = home();
+    let quiz = v1::DueItem { under_way: true, assignment_slug: "quiz1".into(), ..response.due[3].clone() };
+    response.due.push(quiz);
+    let mut harness = open_home(&response);
+    harness.size = (80, 32);
+    let screen = harness.screen();
+    assert!(line_containing(&screen, "The project").contains("20 min left"), "{screen}");
+    harness.assert_shows("1 of 4 answered. Press enter to continue.");
+    assert!(harness.app().wakes_at().is_some(), "a countdown redraw is scheduled");
+}
+
+#[test]
+fn description_loads_once_and_only_when_visible() {
+    let request_count = |harness: &Harness<Student>| pending::<AssignmentList>(harness).len();
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+    harness.keys("j k j");
+    assert_eq!(request_count(&harness), 0);
+    harness.size = (120, 40);
+    harness.screen();
+    harness.keys("j k j k");
+    assert_eq!(request_count(&harness), 1);
+    settle(&mut harness);
+    harness.assert_shows("Write a function that");
+}
+
+#[test]
+fn cached_home_and_drafts_are_available_offline() {
+    let mut harness = open(Home::default());
+    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
+    harness.finish(&known, vec![Message::LastHome(Some(Box::new(home())))]);
+    harness.assert_shows("As of Tue 24 Nov 12:00. Loading");
+    harness.answer_query::<HomeData>(Err(unreachable()));
+    harness.assert_shows("As of Tue 24 Nov 12:00. The server does not answer.");
+    harness.keys("j enter");
+    harness.assert_shows("Press e to write your draft.");
+    harness.keys("e");
+    let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("the draft is opened");
+    harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
+    harness.type_text("On a train.");
+    let first = harness
+        .take(|effect| matches!(effect, Effect::SaveLocalDraft(..)))
+        .expect("the draft is saved locally at once");
+    harness.finish(&first, vec![Message::Kept(Ok(()))]);
+    let kept =
+        harness.effects().any(|effect| matches!(effect, Effect::SaveLocalDraft(_, kept) if kept.text == "On a train."));
+    assert!(kept, "the draft is saved locally");
+    harness.keys("esc esc esc");
+    settle(&mut harness);
+    harness.assert_hides("As of");
+}
+
+#[test]
+fn new_first_item_is_selected_when_fresh_data_arrives() {
+    let mut cached = home();
+    cached.due.remove(0);
+    let mut harness = open(Home::default());
+    let known = harness.take(|effect| matches!(effect, Effect::LastHome { .. })).expect("the cached home is requested");
+    harness.finish(&known, vec![Message::LastHome(Some(Box::new(cached)))]);
+    let selected = |harness: &Harness<Student>, name: &str| line_containing(&harness.screen(), name).contains('▸');
+    assert!(selected(&harness, "Sorting a list  "), "{}", harness.screen());
+    settle(&mut harness);
+    assert!(selected(&harness, "Hello, world  "), "{}", harness.screen());
+}
+
+#[test]
+fn palette_opens_screens_by_name() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+    for (name, shown) in [
+        ("hw2", "Write a function that"),
+        ("cs101", "Sorting a list"),
+        ("grades", "Current grade"),
+        ("calendar", "Calendar"),
+    ] {
+        harness.keys(":");
+        harness.type_text(name);
+        harness.keys("enter");
+        settle(&mut harness);
+        harness.assert_shows(shown);
+    }
+}
+
+#[test]
+fn sign_out_deletes_cached_home() {
+    let mut harness = open(Home::default());
+    settle(&mut harness);
+    harness.keys("O y");
+    harness.serve(&mut WithEffects(ServerMode::Ready, |effect: &Effect| match effect {
+        Effect::ForgetHome { .. } => None,
+        other => respond(ServerMode::Ready, other),
+    }));
+    assert!(harness.effects().any(|effect| *effect == Effect::ForgetHome { username: "zoe".into() }));
+}
+
+#[test]
+fn returning_from_quiz_refreshes_progress() {
+    let mut response = home();
+    response.due = vec![v1::DueItem { under_way: true, assignment_slug: "quiz1".into(), ..response.due[3].clone() }];
+    let mut harness = open_home(&response);
+    harness.keys("enter");
+    settle(&mut harness);
+    harness.keys("esc");
+    harness.serve_with(&mut ServerMode::Ready, |call| {
+        call.query(|_: &HomeData| response.clone());
+        call.query(|_: &QuizOverview| {
+            let mut quiz = quizzes::tests::quiz();
+            quiz.attempts[1].questions_answered = 3;
+            quiz
+        });
+    });
+    harness.assert_shows("3 of 4 answered");
+}

@@ -1,0 +1,153 @@
+//! The `mirror DIR` subcommand, which saves the user's course materials for offline reading.
+//!
+//! ```text
+//! DIR/cs101/index.md              links to all materials, grouped by module
+//! DIR/cs101/syllabus.md
+//! DIR/cs101/Week 1/notes-1.pdf    a material, saved under its unique short name
+//! DIR/cs101/labs/data/sales.csv   a material with a path, where its neighbours' links and programs expect it
+//! DIR/cs101/materials/index.md    a material without a module, if its name clashes with the index or syllabus
+//! ```
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use lectern_cli::courses::mirror_dir::{Content, MirrorDir, MirrorFile, SyncOutcome};
+use lectern_cli::courses::{course, mirror_dir};
+use lectern_files::safe_filename;
+use lectern_proto::v1;
+use lectern_session::args::{CourseArg, ForceArg};
+use lectern_session::{Result, Session};
+use lectern_text as text;
+use serde_json::{Value, json};
+
+use super::args::MirrorArgs;
+
+/// The file name of a course's table of contents.
+const INDEX: &str = "index.md";
+const SYLLABUS: &str = "syllabus.md";
+
+pub async fn run(args: MirrorArgs, session: &Session) -> Result<()> {
+    let courses = if args.courses.is_empty() { list_courses(session).await? } else { args.courses };
+    let mut done = Vec::new();
+    for course in courses {
+        let dir = args.dir.join(safe_filename::component(&course.to_string()));
+        let files = mirror(&course, &dir, args.force, session).await?;
+        done.push((course, dir, files));
+    }
+    let value = |(course, dir, files): &(CourseArg, std::path::PathBuf, Vec<(String, SyncOutcome)>)| json!({"course": course.to_string(), "files": mirror_dir::to_json(dir, files)});
+    session.show(json!({"courses": done.iter().map(value).collect::<Value>()}), || {
+        let lines: Vec<String> = done.iter().map(|(_, dir, files)| mirror_dir::describe(dir, files)).collect();
+        if lines.is_empty() { lectern_cli::courses::course::NO_COURSES.into() } else { lines.join("\n") }
+    })
+}
+
+async fn list_courses(session: &Session) -> Result<Vec<CourseArg>> {
+    let courses = session.list(v1::ListCoursesRequest::default()).await?;
+    Ok(courses.iter().map(|course| CourseArg::new(&course.slug)).collect())
+}
+
+async fn mirror(
+    course_arg: &CourseArg,
+    dir: &Path,
+    force: ForceArg,
+    session: &Session,
+) -> Result<Vec<(String, SyncOutcome)>> {
+    let course_info = course::get(course_arg, session).await?;
+    let modules = session.list(v1::ListModulesRequest { course: course_arg.to_string(), ..Default::default() }).await?;
+    let materials =
+        session.list(v1::ListMaterialsRequest { course: course_arg.to_string(), ..Default::default() }).await?;
+    let mut folder = MirrorDir::open(dir, &format!("materials of {course_arg}"))?;
+    folder.sync(files(&course_info, &modules, &materials), force, session).await
+}
+
+fn files(course_info: &v1::Course, modules: &[v1::Module], materials: &[v1::Material]) -> Vec<MirrorFile> {
+    let mut files = Vec::new();
+    let mut index = format!("# {}\n", text::clean(&course_info.title));
+    let bytes =
+        |path: &str, text: &str| MirrorFile { path: path.into(), content: Content::Bytes(text.as_bytes().into()) };
+    if !course_info.syllabus.is_empty() {
+        files.push(bytes(SYLLABUS, &course_info.syllabus));
+        index.extend(["\n- [Syllabus](<", SYLLABUS, ">)\n"]);
+    }
+    let no_module = v1::Module::default();
+    let module_of = |it: &v1::Material| modules.iter().find(|module| module.module_id == it.module_id);
+    let mut taken: BTreeSet<String> = materials
+        .iter()
+        .filter(|it| !lectern_cli::courses::material::path_of(it).contains('/'))
+        .map(|it| path(module_of(it).unwrap_or(&no_module), it).to_lowercase())
+        .collect();
+    for module in modules.iter().chain([&no_module]) {
+        let mut in_module = materials.iter().filter(|material| material.module_id == module.module_id).peekable();
+        if in_module.peek().is_some() && !module.name.is_empty() {
+            index.extend(["\n## ", &*text::clean(&module.name), "\n"]);
+        }
+        if in_module.peek().is_some() {
+            index.push('\n');
+        }
+        for material in in_module {
+            let own_path = lectern_cli::coursework::transfer::local_name_with_slashes(
+                lectern_cli::courses::material::path_of(material),
+            );
+            let is_free = own_path.contains('/') && taken.insert(own_path.to_lowercase());
+            let path = if is_free { own_path } else { path(module, material) };
+            index.extend(["- [", &*text::clean(&material.title), "](<", &path, ">)\n"]);
+            files.push(MirrorFile { path, content: Content::Stored(material.file.clone().unwrap_or_default()) });
+        }
+    }
+    files.push(bytes(INDEX, &index));
+    files
+}
+
+/// Returns a material's path in the mirror. The path doesn't depend on other materials, so it stays the same when they
+/// change.
+fn path(module: &v1::Module, material: &v1::Material) -> String {
+    let name = material.file.as_ref().map(|file| file.name.as_str()).unwrap_or_default();
+    let extension =
+        Path::new(name).extension().and_then(|extension| extension.to_str()).map(|extension| format!(".{extension}"));
+    let file = safe_filename::component(&format!("{}{}", material.slug, extension.unwrap_or_default()));
+    match &*module.name {
+        "" if [INDEX, SYLLABUS].contains(&&*file.to_lowercase()) => format!("materials/{file}"),
+        "" => file,
+        name => format!("{}/{file}", safe_filename::component(name)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn index_has_links_to_materials_in_module_folders() {
+        let module = v1::Module { module_id: "m1".into(), name: "Week 1: Names".into(), ..v1::Module::default() };
+        let material = |slug: &str, module_id: &str, name: &str| v1::Material {
+            slug: slug.into(),
+            title: format!("Title of {slug}"),
+            module_id: module_id.into(),
+            file: Some(v1::FileRef { name: name.into(), ..v1::FileRef::default() }),
+            ..v1::Material::default()
+        };
+        let course_info = v1::Course { title: "Names".into(), syllabus: "Read.".into(), ..v1::Course::default() };
+        let materials = [material("notes", "m1", "N.PDF"), material("card", "", "card")];
+        let files = files(&course_info, &[module], &materials);
+        let paths: Vec<&str> = files.iter().map(|file| &*file.path).collect();
+        assert_eq!((paths[0], paths[2], paths[3]), ("syllabus.md", "card", "index.md"));
+        assert!(paths[1].starts_with("Week 1_ Names~") && paths[1].ends_with("/notes.PDF"), "{paths:?}");
+        let Content::Bytes(index) = &files[3].content else { panic!("the index is words") };
+        let index = String::from_utf8_lossy(index);
+        assert!(index.contains(&format!("## Week 1: Names\n\n- [Title of notes](<{}>)\n", paths[1])), "{index}");
+        assert!(index.ends_with("\n- [Title of card](<card>)\n"), "{index}");
+    }
+
+    #[test]
+    fn material_does_not_overwrite_index_or_syllabus() {
+        let material = |slug: &str, name: &str| v1::Material {
+            slug: slug.into(),
+            file: Some(v1::FileRef { name: name.into(), ..v1::FileRef::default() }),
+            ..v1::Material::default()
+        };
+        let course_info = v1::Course { syllabus: "Read.".into(), ..v1::Course::default() };
+        let files = files(&course_info, &[], &[material("index", "index.md"), material("syllabus", "S.MD")]);
+        let paths: Vec<&str> = files.iter().map(|file| &*file.path).collect();
+        assert_eq!(paths, ["syllabus.md", "materials/index.md", "materials/syllabus.MD", "index.md"]);
+    }
+}

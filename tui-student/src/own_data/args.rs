@@ -1,0 +1,15 @@
+//! The arguments of this feature's subcommands.
+
+use clap::Args;
+use lectern_session::args::ForceArg;
+use std::path::PathBuf;
+
+/// The arguments of `own-data`.
+#[derive(Args, Debug)]
+pub struct OwnDataArgs {
+    /// The folder to save into.
+    pub dir: PathBuf,
+    /// The option to replace files that you changed.
+    #[command(flatten)]
+    pub force: ForceArg,
+}

@@ -1,0 +1,43 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, LIST, Scope, TOP, UP};
+use lectern_tui_kit::quiz::actions::OPTIONS_BY_NUMBER;
+
+/// Starts practising the topic that the student needs most.
+pub const PRACTISE_ANY: Action = Action::new("any", &["p"], "any topic", "Practise the topic you need most.").in_bar();
+/// Switches to the next style for the tutor's answers.
+pub const TUTOR_STYLE: Action = Action::new(
+    "tutor-style",
+    &["Y"],
+    "tutor's style",
+    "Choose how the tutor answers: by your level, with an example, in full or short.",
+)
+.in_bar();
+/// The actions on the mastery screen.
+pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY, TUTOR_STYLE] };
+/// Submits the answer to a practice question.
+pub const SUBMIT_ANSWER: Action =
+    Action::new("give", &["ctrl-s", "enter"], "answer", "Answer, and see the right answer.").in_bar().in_text();
+/// Selects an option in a practice question without submitting the answer.
+pub const SELECT_OPTION: Action =
+    Action::new("mark", &["space"], "pick or type", "Select the option under the cursor, or type.").in_bar();
+/// Reveals the right answer to a practice question without answering it.
+pub const REVEAL_ANSWER: Action =
+    Action::new("show-me", &["s"], "show me", "See the right answer without answering. It does not count.").in_bar();
+/// Moves to the next practice question.
+pub const NEXT_PRACTICE: Action = Action::new("next", &["n"], "next", "Go to the next question.").in_bar();
+/// Opens the page that explains a missed practice question.
+pub const OPEN_PASSAGE: Action =
+    Action::new("open-page", &["o"], "open page", "Open the page that explains a question you missed.").in_bar();
+/// The actions available while answering practice questions.
+pub const PRACTISING: Group = Group {
+    name: "practice",
+    title: "Practising",
+    actions: &[SUBMIT_ANSWER, SELECT_OPTION, NEXT_PRACTICE, REVEAL_ANSWER, OPEN_PASSAGE, UP, DOWN, TOP, BOTTOM],
+};
+/// The screen that shows the student's mastery of each topic.
+pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", groups: &[&MASTERY, &LIST] };
+
+/// The screen that shows a practice question.
+pub const PRACTICE_SCOPE: Scope =
+    Scope { name: "practice", title: "Practising", groups: &[&PRACTISING, &OPTIONS_BY_NUMBER] };

@@ -1,0 +1,97 @@
+//! Practice questions, and how well the student knows each topic.
+
+pub mod args;
+pub mod command;
+pub mod keys;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::quizzes::practice;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::args::CourseArg;
+use lectern_session::{Query, Result, Session};
+
+/// The student's mastery of each topic of the course with this slug, weakest first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Topics(pub String);
+
+impl Query for Topics {
+    type Output = Vec<v1::TopicMastery>;
+    const EVENTS: &[EventKind] = &[EventKind::Grade, EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        practice::mastery(&CourseArg::new(&self.0), "", session).await
+    }
+}
+
+/// The style that the student chose for the tutor's answers in the course with this slug.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ChosenStyle(pub String);
+
+impl Query for ChosenStyle {
+    type Output = v1::ExplanationStyle;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let request = v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() };
+        Ok(session.call(request).await?.chosen_style())
+    }
+}
+
+/// The next practice question. The server repeats it until it is answered.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NextQuestion {
+    /// The course's slug.
+    pub course: String,
+    /// The topic, or empty for any topic.
+    pub topic: String,
+}
+
+impl Query for NextQuestion {
+    type Output = v1::PracticeQuestion;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let Self { course, topic } = self.clone();
+        Ok(session.call(v1::PractiseRequest { course, topic }).await?.question.unwrap_or_default())
+    }
+}
+
+/// The passage that explains a missed question, if there is one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Passage {
+    /// The course's slug.
+    pub course: String,
+    /// The words to search for.
+    pub words: String,
+    /// The question's topic.
+    pub topic: String,
+}
+
+impl Query for Passage {
+    type Output = Option<v1::Excerpt>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok(practice::find_passage(session, &self.course, &self.words, &self.topic).await)
+    }
+}
+
+impl Passage {
+    /// Creates the query, if the student missed the question.
+    fn after(course: &str, asked: &v1::PracticeQuestion, answered: &v1::AnswerPracticeResponse) -> Option<Self> {
+        let words = practice::passage_query(asked, answered)?;
+        Some(Self { course: course.to_owned(), words, topic: asked.topics.first().cloned().unwrap_or_default() })
+    }
+}
+
+/// Returns the request that answers a question. An empty answer reveals the correct one.
+pub fn answer(course: &str, number: u32, answer: v1::Answer) -> v1::AnswerPracticeRequest {
+    v1::AnswerPracticeRequest { course: course.to_owned(), number, answer: Some(answer) }
+}

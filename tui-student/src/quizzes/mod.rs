@@ -1,0 +1,66 @@
+//! Taking quizzes and exams.
+
+pub mod answers;
+pub mod args;
+pub mod command;
+pub mod effects;
+pub mod keys;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+use lectern_cli::messages::threads::AnnouncementList;
+use lectern_cli::quizzes::quiz;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+
+use crate::app::model::AssignmentRef;
+
+/// A quiz and the student's attempts.
+#[derive(Clone, Debug, PartialEq)]
+pub struct QuizOverview(pub AssignmentRef);
+
+impl Query for QuizOverview {
+    type Output = v1::GetQuizResponse;
+    const EVENTS: &[EventKind] = &[EventKind::Assignment, EventKind::Grade, EventKind::Quiz];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        quiz::get(&self.0, session).await
+    }
+}
+
+/// An attempt with its questions, and the cluster time. It names no events, because its screen must ignore those
+/// of its own saves.
+#[derive(Clone, Debug, PartialEq)]
+pub struct QuizAttempt(pub AssignmentRef, pub u32);
+
+impl Query for QuizAttempt {
+    type Output = (v1::QuizAttempt, i64);
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        quiz::attempt(&self.0, self.1, "", session).await
+    }
+}
+
+/// The newest announcements of the course with this slug, newest first.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LatestAnnouncements(pub String);
+
+impl Query for LatestAnnouncements {
+    type Output = Vec<v1::Announcement>;
+    const EVENTS: &[EventKind] = &[EventKind::Announcement];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        AnnouncementList { course: self.0.clone(), limit: 20 }.run(session).await
+    }
+}

@@ -1,0 +1,301 @@
+//! The quiz overview screen, shown before and after an attempt. It lists the quiz's rules and the student's attempts.
+
+mod announcements;
+pub mod sheet;
+pub mod take;
+pub mod view;
+
+use lectern_cli::quizzes::quiz;
+use lectern_proto::v1;
+use lectern_proto::v1::QuizAttemptState;
+use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
+use lectern_tui_kit::mutation::Mutation;
+use lectern_tui_kit::operation::{Live, LiveData};
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::subject::Subject;
+use lectern_tui_kit::widgets::line::LineInput;
+use lectern_tui_kit::widgets::table::{Column, Table, Width};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use crate::app::effects::{Effect, Message};
+use crate::app::model::{AssignmentRef, Model};
+use crate::app::program::Student;
+use crate::courses::AssignmentDetails;
+use crate::extensions;
+use crate::extensions::screen::MoreTimeScreen;
+use crate::quizzes::QuizOverview;
+use crate::quizzes::keys::{QUIZ_SCOPE, START_ATTEMPT};
+use crate::ui::keys::MORE_TIME;
+use crate::ui::{header, labels};
+use take::QuizAttemptScreen;
+
+/// Shows a quiz's rules and the student's attempts, and lets the student start or continue an attempt.
+pub struct QuizScreen {
+    assignment_ref: AssignmentRef,
+    quiz: Live<QuizOverview>,
+    /// The quiz's assignment, which holds its due date and late penalty.
+    assignment: Live<AssignmentDetails>,
+    attempts: Table<v1::QuizAttempt>,
+    /// The input field for the access code, while it is open.
+    code_input: Option<LineInput>,
+    /// The open confirmation prompt for starting a new attempt.
+    start_prompt: Option<RequestId>,
+    start_request: Mutation<String>,
+}
+
+impl QuizScreen {
+    /// Creates the overview screen for a quiz.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
+        Self {
+            quiz: Live::new(QuizOverview(assignment_ref.clone())),
+            assignment: Live::new(AssignmentDetails(assignment_ref.clone())),
+            assignment_ref,
+            attempts: table(),
+            code_input: None,
+            start_prompt: None,
+            start_request: Mutation::default(),
+        }
+    }
+
+    fn assignment(&self) -> Option<&v1::Assignment> {
+        self.assignment.value().map(|(assignment, _)| assignment)
+    }
+
+    /// Returns a warning if a new attempt has a cost, because it is a retake or is late.
+    fn cost_warning(&self, now_ms: i64) -> Option<String> {
+        let limit_seconds = self.quiz().filter(|_| self.running_attempt().is_none())?.time_limit_seconds;
+        lectern_cli::deadlines::late_rule::quiz_warning(self.assignment()?, limit_seconds, now_ms)
+    }
+
+    fn quiz(&self) -> Option<&v1::Quiz> {
+        self.quiz.value()?.quiz.as_ref()
+    }
+
+    /// Returns the attempt in progress, if any.
+    fn running_attempt(&self) -> Option<&v1::QuizAttempt> {
+        let attempts = &self.quiz.value()?.attempts;
+        attempts.iter().find(|attempt| attempt.state() == QuizAttemptState::InProgress)
+    }
+
+    /// Returns the number of attempts started and the number of attempts allowed. If the second number is 0, there is
+    /// no limit.
+    fn attempt_counts(&self) -> (u32, u32) {
+        let begun = self.quiz.value().map_or(0, |found| found.attempts.len());
+        (u32::try_from(begun).unwrap_or(u32::MAX), self.quiz().map_or(0, |quiz| quiz.allowed_attempts))
+    }
+
+    fn begin(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(attempt) = self.running_attempt() {
+            cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), attempt.attempt));
+        } else if self.quiz().is_some_and(|quiz| quiz.needs_access_code) {
+            self.code_input = Some(LineInput::default());
+        } else {
+            self.confirm_start(cx);
+        }
+    }
+
+    /// Asks for confirmation before starting an attempt. Starting can't be undone. It is also easy to do by mistake,
+    /// because the same key opens this screen.
+    fn confirm_start(&mut self, cx: &mut Cx<'_, Student>) {
+        let limit = self.quiz().map_or(0, |quiz| quiz.time_limit_seconds);
+        let warning = match limit {
+            0 => "It counts as one of your attempts.".into(),
+            _ => format!("You have {} once you start.", lectern_text::span(limit.into())),
+        };
+        let (begun, allowed) = self.attempt_counts();
+        let consequence = match labels::last_attempt_warning(begun, allowed) {
+            Some(last) => format!("{warning} {last}"),
+            None => warning,
+        };
+        let consequence =
+            self.cost_warning(cx.now_ms).map_or(consequence.clone(), |cost| format!("{consequence} {cost}"));
+        let question = format!("Start a new attempt at {}?", self.assignment_ref);
+        self.start_prompt = Some(cx.confirm(Confirm { question, consequence, yes: "start".into() }));
+    }
+
+    fn start_attempt(&mut self, access_code: String, cx: &mut Cx<'_, Student>) {
+        let key = self.start_request.key(&access_code);
+        let request = cx.request(Effect::StartQuiz { key, assignment_ref: self.assignment_ref.clone(), access_code });
+        self.start_request.start(request);
+    }
+
+    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let Some(quiz) = self.quiz() else { return Vec::new() };
+        let points = lectern_text::with_points(quiz.points_possible);
+        let title = [Span::styled(text::clean(&quiz.title), theme.title), Span::styled(points, theme.dim)];
+        let mut lines = ctx.facts(title, width);
+        lines.extend(self.assignment().into_iter().flat_map(|it| ctx.facts(labels::dates(it, ctx), width)));
+        if let Some(attempt) = self.running_attempt() {
+            let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, ctx.now_ms));
+            let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
+            lines.extend(text::wrapped(&message, width, theme.warn));
+        }
+        if let Some(cost) = self.cost_warning(ctx.now_ms) {
+            lines.extend(text::wrapped(&cost, width, theme.warn));
+        }
+        if let Some(status) = self.assignment().and_then(extensions::screen::request_status) {
+            lines.extend(text::wrapped(&status, width, theme.info));
+        }
+        for fact in quiz::describe_rules(quiz) {
+            let wrapped = text::wrap(&fact, usize::from(width).saturating_sub(2));
+            let prefix = |at: usize| if at == 0 { ctx.glyphs.bullet } else { " " };
+            lines
+                .extend(wrapped.iter().enumerate().map(|(at, message)| Line::raw(format!("{} {message}", prefix(at)))));
+        }
+        lines
+    }
+}
+
+impl Screen<Student> for QuizScreen {
+    fn scope(&self) -> &'static Scope {
+        &QUIZ_SCOPE
+    }
+
+    fn subject(&self) -> Option<Subject> {
+        Some(Subject::assignment(&self.assignment_ref))
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        self.assignment_ref.to_string()
+    }
+
+    fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
+        match *action {
+            MORE_TIME => MoreTimeScreen::unavailable(self.assignment()),
+            START_ATTEMPT if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
+            START_ATTEMPT if self.start_request.is_under_way() => Some("The attempt is starting.".into()),
+            START_ATTEMPT if self.running_attempt().is_none() => {
+                let (begun, allowed) = self.attempt_counts();
+                labels::no_attempts_left_message(begun, allowed)
+            }
+            _ => None,
+        }
+    }
+
+    fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
+        vec![&mut self.quiz, &mut self.assignment]
+    }
+
+    fn answered(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(found) = self.quiz.arrived() {
+            cx.set_cluster_time(found.now_ms);
+            // List the latest attempt first, since it is the one the student usually wants.
+            self.attempts.set_rows(found.attempts.iter().rev().cloned().collect());
+        }
+    }
+
+    fn resumed(&mut self, _cx: &mut Cx<'_, Student>) {
+        self.quiz.reload();
+        self.assignment.reload();
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        match *action {
+            BACK if self.code_input.is_some() => self.code_input = None,
+            START_ATTEMPT => self.begin(cx),
+            MORE_TIME => {
+                if let Some(assignment) = self.assignment() {
+                    MoreTimeScreen::open(assignment, cx);
+                }
+            }
+            OPEN => match self.attempts.selected() {
+                Some(attempt) => cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), attempt.attempt)),
+                None => self.try_act(&START_ATTEMPT, cx),
+            },
+            _ => return self.attempts.act(action),
+        }
+        true
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(self.code_input.as_ref().map_or(&self.attempts as &dyn Part, |code| code as &dyn Part))
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(match &mut self.code_input {
+            Some(code) => code,
+            None => &mut self.attempts,
+        })
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match (outcome, &self.code_input) {
+            (Outcome::Chosen, Some(code)) => {
+                let code = code.text().trim().to_owned();
+                self.start_attempt(code, cx);
+            }
+            (Outcome::Left, Some(_)) => self.code_input = None,
+            (Outcome::Chosen, None) => self.try_act(&OPEN, cx),
+            _ => {}
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
+        let Message::QuizStarted(answer) = message else { return };
+        if let Some(begun) = self.start_request.finish(request, answer) {
+            self.code_input = None;
+            cx.set_cluster_time(begun.now_ms);
+            cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), begun.attempt));
+        } else if let Some(failure) = self.start_request.failure() {
+            cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
+        if self.start_prompt.take_if(|prompt| *prompt == request).is_some() {
+            self.start_attempt(String::new(), cx);
+        }
+    }
+
+    fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
+        self.running_attempt().and_then(|attempt| attempt.ends_at_ms).map(|end| view::timer_changes_at(end, now_ms))
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(area) = placeholders::draw_load_state(self.quiz.remote(), "the quiz", area, canvas) else { return };
+        let mut below = header::draw(self.header_lines(area.width, canvas.ctx), area, canvas);
+        if let Some(code) = &self.code_input {
+            code.view("Access code: ", below, canvas, true);
+            below = Rect { y: below.y.saturating_add(2), height: below.height.saturating_sub(2), ..below };
+        }
+        self.attempts.view(below, canvas, self.code_input.is_none());
+    }
+}
+
+fn table() -> Table<v1::QuizAttempt> {
+    let state = |attempt: &v1::QuizAttempt, ctx: &RenderContext| {
+        let label = match (attempt.state(), attempt.timed_out) {
+            (QuizAttemptState::InProgress, _) => "under way",
+            _ if attempt.reopened => "reopened",
+            (_, true) => "time ran out",
+            (_, false) => "submitted",
+        };
+        Line::raw(label).style(if label == "under way" { ctx.theme.warn } else { ctx.theme.good })
+    };
+    let score = |attempt: &v1::QuizAttempt, ctx: &RenderContext| match attempt.score {
+        Some(score) => Line::raw(format!("{} of {}", text::points(score), text::points(attempt.points_possible))),
+        None if attempt.waits_for_marking > 0 => Line::styled("not graded yet", ctx.theme.warn),
+        None => Line::styled("not shown", ctx.theme.dim),
+    };
+    let columns = vec![
+        Column::new("attempt", Width::Fixed(7), |attempt: &v1::QuizAttempt, _| Line::raw(attempt.attempt.to_string())),
+        Column::new("state", Width::Fixed(13), state),
+        Column::new("answered", Width::Fixed(9), |attempt: &v1::QuizAttempt, _| {
+            Line::raw(format!("{} of {}", attempt.questions_answered, attempt.questions_total))
+        })
+        .drop_order(1),
+        Column::new("score", Width::Fixed(12), score),
+        Column::new("ended", Width::Fill(1), |attempt: &v1::QuizAttempt, ctx| {
+            Line::styled(ctx.optional_time(attempt.completed_at_ms), ctx.theme.dim)
+        })
+        .min_width(17)
+        .drop_order(2),
+    ];
+    Table::new(columns, |attempt| attempt.attempt.to_string(), "No attempts yet. Press b to start one.")
+}

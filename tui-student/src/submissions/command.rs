@@ -1,0 +1,43 @@
+//! The `submission` subcommands: `list`, `show`, `fetch`, `read`, `choose` and `withdraw`.
+
+use lectern_cli::coursework::{submission, transfer};
+use lectern_cli::json;
+use lectern_proto::v1;
+use lectern_session::args::AssignmentRef;
+use lectern_session::{Result, Session};
+use serde_json::json;
+
+use super::args::SubmissionCommand;
+
+pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
+    match command {
+        SubmissionCommand::List { assignment } => submission::print_attempts(&assignment, "", session).await,
+        SubmissionCommand::Show { assignment, attempt } => {
+            let found = get(&assignment, attempt, session).await?;
+            session.show(json::submission(&found), || submission::describe(&found))
+        }
+        SubmissionCommand::Fetch { assignment, attempt, into } => {
+            let found = get(&assignment, attempt, session).await?;
+            transfer::save_files(&found.files, &into, session).await
+        }
+        SubmissionCommand::Read { assignment, attempt, file, pages } => {
+            let found = get(&assignment, attempt, session).await?;
+            submission::read_file(&found, file.as_deref(), pages, session).await
+        }
+        SubmissionCommand::Choose { assignment, attempt } => {
+            let request = super::choose(assignment, attempt);
+            let counted = session.call(request).await?.counted.unwrap_or_default();
+            session.show(json!({ "counted": json::counted(Some(&counted)) }), || {
+                submission::explain_counted_attempt(&counted, "you")
+            })
+        }
+        SubmissionCommand::Withdraw { pledge } => {
+            session.call(v1::WithdrawPledgeRequest { pledge_id: pledge.clone() }).await?;
+            session.show(json!({ "withdrawn": pledge }), || "Upload cancelled. Nothing was submitted.".into())
+        }
+    }
+}
+
+async fn get(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<v1::Submission> {
+    submission::get(assignment, "", attempt, session).await
+}

@@ -1,0 +1,85 @@
+//! The student's attempts and their receipts.
+
+pub mod args;
+pub mod command;
+pub mod keys;
+pub mod receipt;
+pub mod receipt_command;
+pub mod screen;
+
+use std::path::PathBuf;
+
+use lectern_cli::coursework::receipt::save_for_attempt;
+use lectern_cli::coursework::submission;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+
+use crate::app::model::AssignmentRef;
+use crate::courses::ASSIGNMENT_EVENTS;
+
+/// The student's attempts, unfinished uploads and late-work requests for one assignment.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[expect(clippy::struct_field_names, reason = "`attempts` is the clearest name for the list")]
+pub struct Attempts {
+    /// The submitted attempts, oldest first.
+    pub attempts: Vec<v1::Submission>,
+    /// The attempt that counts, and why.
+    pub counted: v1::Counted,
+    /// Unfinished uploads.
+    pub pledges: Vec<v1::Pledge>,
+    /// Late-work requests, for work that arrived after the assignment closed.
+    pub requests: Vec<v1::ExtensionRequest>,
+}
+
+impl Attempts {
+    /// Returns true if there is more than one attempt to choose from.
+    pub fn has_multiple(&self) -> bool {
+        self.attempts.len() > 1
+    }
+}
+
+/// Reads the student's attempts at an assignment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MyAttempts(pub AssignmentRef);
+
+impl Query for MyAttempts {
+    type Output = Attempts;
+    const EVENTS: &[EventKind] = ASSIGNMENT_EVENTS;
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.0.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let AssignmentRef { course, assignment } = self.0.clone();
+        let requests = session.list(v1::ListExtensionRequestsRequest { course, assignment, ..Default::default() });
+        let (found, requests) = tokio::try_join!(submission::attempts(&self.0, "", session), requests)?;
+        Ok(Attempts {
+            attempts: found.attempts,
+            counted: found.counted.unwrap_or_default(),
+            pledges: found.pledges,
+            requests,
+        })
+    }
+}
+
+/// Fetches an attempt's receipt, saves it on this machine, and returns its path.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SaveReceipt(pub AssignmentRef, pub u32);
+
+impl Query for SaveReceipt {
+    type Output = PathBuf;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let Self(AssignmentRef { course, assignment }, attempt) = self;
+        Ok(save_for_attempt(course, assignment, *attempt, session).await?.1)
+    }
+}
+
+/// Returns the request that makes an attempt the one that counts.
+pub fn choose(assignment: AssignmentRef, attempt: u32) -> v1::ChooseAttemptRequest {
+    let AssignmentRef { course, assignment } = assignment;
+    v1::ChooseAttemptRequest { course, assignment, attempt, ..Default::default() }
+}

@@ -1,0 +1,396 @@
+//! The `submit` subcommand, which submits text, files or a directory. It first sends the files' digests to the cluster,
+//! in a step called the pledge. It then uploads the files' contents.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use lectern_cli::coursework::starter::WorkFolder;
+use lectern_cli::coursework::{folder, receipt, starter, submission, transfer};
+use lectern_cli::deadlines::{late_rule, lateness};
+use lectern_cli::json;
+use lectern_client::outbox::is_cluster_unavailable;
+use lectern_client::receipt::SignedReceipt;
+use lectern_client::{Code, Destination, LocalFile, NewSubmission, SubmitOutcome, declare, submit_work_once};
+use lectern_files::scratch::Scratch;
+use lectern_files::zip_file;
+use lectern_proto::v1;
+use lectern_proto::v1::SubmissionType;
+use lectern_session::args::{AssignmentRef, ForceArg};
+use lectern_session::{Error, Result, Session, guest, input, output};
+use lectern_text as text;
+use serde_json::json;
+
+use super::args::SubmitArgs;
+use crate::submit::outbox;
+use crate::ui::labels;
+use crate::ui::piped::{Content, Piped, content_root};
+use crate::{checks, drafts};
+
+pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
+    let (assignment, started) = resolve_assignment(&args)?;
+    let comment = input::text_or_stdin(&args.comment)?;
+    let receipt_destination = transfer::output_destination(args.receipt.as_deref(), ForceArg::default())?;
+    let mut submission_text = match (&args.text, args.draft) {
+        (Some(file), _) => input::read_text(file)?,
+        (None, true) => drafts::get(&assignment, 0, false, session).await?.text,
+        (None, false) => String::new(),
+    };
+    session.require_token()?;
+    let piped = if is_piped(&args) { Some(Piped::read("submit", &assignment)?) } else { None };
+    let may_prompt = !args.yes && input::is_interactive(session);
+    let needs_settings = may_prompt || single_archive(&args).is_some() || piped.is_some();
+    let details = if needs_settings { Some(fetch_assignment(&assignment, session).await) } else { None };
+    let (details, connect_error) = match details {
+        // Piped work can't be queued, because the assignment's settings are needed to tell whether the input is text, a
+        // file or an archive. A guest's work can't be queued either, because guests have no outbox.
+        Some(Err(error)) if is_cluster_unavailable(&error) && (piped.is_some() || guest::is_on()) => {
+            return Err(not_queued(error));
+        }
+        Some(Err(error)) if is_cluster_unavailable(&error) => (None, Some(error)),
+        details => (details.transpose()?, None),
+    };
+    let CollectedFiles { files, directory, unpacked: _unpacked } = match &piped {
+        Some(piped) => collect_piped(piped, &args, details.as_ref(), &mut submission_text, session)?,
+        None => collect(&args, started, details.as_ref(), session)?,
+    };
+    let details = details.filter(|_| may_prompt);
+    if let Some(question) = details.as_ref().and_then(|details| cost_warning(&assignment, details))
+        && !input::confirm(&question)?
+    {
+        return session.show(json!({ "submitted": false }), || "Nothing was submitted.".into());
+    }
+    let AssignmentRef { course, assignment: slug } = assignment.clone();
+    let work = NewSubmission { course, assignment: slug, text: submission_text, comment, files, directory, push: None };
+    let submitting = async {
+        if let Some(error) = connect_error {
+            return Err(error);
+        }
+        if guest::is_on() {
+            return submit_once(&work, &assignment, session).await;
+        }
+        match outbox::command::send_earlier(&work, session).await? {
+            Some(item) => outbox::command::submit(&item, session).await,
+            None => transfer::submit(&work, session).await,
+        }
+    };
+    let response = match submitting.await {
+        Err(error) if is_cluster_unavailable(&error) && guest::is_on() => return Err(not_queued(error)),
+        Err(error) if is_cluster_unavailable(&error) => return Err(outbox::command::queue(&work, error, session).await),
+        Err(error) => {
+            if let Some(hint) = folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for("TOO_MANY")) {
+                output::note(&hint);
+            }
+            return Err(error);
+        }
+        Ok(response) => response,
+    };
+    let choice = details.and_then(|details| choice_question(&details, &response));
+    report(response, &assignment, receipt_destination.as_ref(), session).await?;
+    if let Some((attempt, question)) = choice
+        && input::confirm_with(&question, "Make it count?")?
+    {
+        let AssignmentRef { course, assignment } = assignment;
+        session.call(v1::ChooseAttemptRequest { course, assignment, attempt, ..Default::default() }).await?;
+        output::note(&format!("Attempt {attempt} counts."));
+    }
+    Ok(())
+}
+
+/// Returns a warning if submitting now has a cost, because the attempt is a retake or is late.
+fn cost_warning(assignment: &AssignmentRef, details: &v1::GetAssignmentResponse) -> Option<String> {
+    let retake = details.assignment.as_ref().and_then(late_rule::retake_notice);
+    retake.into_iter().chain(lateness::penalty_warning(assignment, details)).reduce(|all, next| format!("{all} {next}"))
+}
+
+/// Builds a prompt that offers to make the new, late attempt count instead of an earlier on-time attempt. Returns the
+/// new attempt's number and the prompt, or `None` if there is no such choice.
+fn choice_question(details: &v1::GetAssignmentResponse, outcome: &SubmitOutcome) -> Option<(u32, String)> {
+    let (submission, counted) = (outcome.submission.as_ref()?, outcome.counted?);
+    if !submission.late || counted.locked || counted.because() != v1::CountsBecause::OnTime {
+        return None;
+    }
+    let assignment = details.assignment.as_ref().filter(|assignment| assignment.late_terms.is_some())?;
+    let cost = late_rule::cost_at(assignment, submission.submitted_at_ms, "That");
+    let (new, cost) = (submission.attempt, cost.unwrap_or_else(|| "That costs nothing.".into()));
+    Some((new, format!("Attempt {new} can count instead of attempt {}. {cost}", counted.attempt)))
+}
+
+/// Prints the result of a submission, including its receipt. Fails if the work arrived after the assignment closed.
+async fn report(
+    response: SubmitOutcome,
+    assignment: &AssignmentRef,
+    receipt_destination: Option<&Destination>,
+    session: &Session,
+) -> Result<()> {
+    match (response.submission, response.extension_request) {
+        (Some(submission), _) => {
+            let signed = save_receipt(&submission, receipt_destination, session).await;
+            let value = json!({
+                "submission": json::submission(&submission), "counted": json::counted(response.counted.as_ref()),
+                "receipt": signed.as_ref().ok().map(|(signed, path)| {
+                    json!({ "text": signed.text, "key_id": signed.receipt.key_id(), "path": saved_as(path) })
+                }),
+            });
+            let counted = response.counted.unwrap_or_default();
+            session.show(value, || confirmation_text(&submission, &counted, signed.as_ref().ok()))?;
+            if let Err(error) = signed {
+                output::note(&format!(
+                    "Your work is submitted, but its receipt did not arrive: {error}\nTo get it later: receipt {} {assignment} \
+                     --attempt {}",
+                    if guest::is_on() { "show" } else { "save" },
+                    submission.attempt
+                ));
+            }
+            checks::waiting::wait_for_result(&submission, session).await;
+            Ok(())
+        }
+        (None, Some(request)) => {
+            if session.is_json() {
+                session.show(json!({ "extension_request": json::extension_request(&request) }), String::new)?;
+            }
+            let found = fetch_assignment(assignment, session).await.ok().and_then(|details| details.assignment);
+            Err(late_work_error(assignment, found.as_ref(), &request))
+        }
+        (None, None) => Err(Error::refused(
+            Code::Internal,
+            "INTERNAL",
+            "the server answered with neither a submission nor a request",
+        )),
+    }
+}
+
+/// Adds advice to a connection error: the work wasn't queued, so the user must run the command again.
+fn not_queued(error: Error) -> Error {
+    if !matches!(error, Error::OutcomeUnknown { .. }) {
+        output::note("NOT submitted.");
+    }
+    error.with_advice("nothing is queued: run the command again later; nothing is submitted twice")
+}
+
+/// Submits a guest's work, unless it is identical to the latest attempt.
+///
+/// The ssh gate keeps no journal of submissions, so the idempotency keys are derived from the work itself. Running the
+/// same command on a new connection therefore resumes an interrupted upload.
+async fn submit_once(work: &NewSubmission, assignment: &AssignmentRef, session: &Session) -> Result<SubmitOutcome> {
+    let declared = declare(&work.files, &|_| {}).await?;
+    let files: BTreeSet<_> = declared.iter().map(|file| (&file.name, &file.digest)).collect();
+    let latest = submission::latest(assignment, session).await?;
+    let is_same = |latest: &v1::Submission| {
+        let stored: BTreeSet<_> = latest.files.iter().map(|file| (&file.name, &file.digest)).collect();
+        (&latest.text, &latest.comment, &stored) == (&work.text, &work.comment, &files)
+    };
+    if latest.as_ref().is_some_and(is_same) {
+        output::note("This is your latest attempt already. It was not submitted again.");
+        return Ok(SubmitOutcome { submission: latest, ..SubmitOutcome::default() });
+    }
+    let after = latest.map_or(0, |latest| latest.attempt);
+    let name = format!("{assignment} {after} {:?} {:?} {files:?}", work.text, work.comment);
+    let (client, dirs) = (session.client(), session.profiles().dirs());
+    submit_work_once(client, dirs, &session.owner(), work, &blake3::hash(name.as_bytes()).to_hex(), &|_| {}).await
+}
+
+/// Returns the receipt path to show, or `None` for a guest, whose files are deleted when the connection closes.
+fn saved_as(path: &Path) -> Option<String> {
+    (!guest::is_on()).then(|| path.display().to_string())
+}
+
+/// Returns true if the work should be read from standard input.
+fn is_piped(args: &SubmitArgs) -> bool {
+    match &*args.paths {
+        [] => args.name.is_some() || (guest::is_on() && args.text.is_none() && !args.draft),
+        [path] => path == Path::new("-"),
+        _ => false,
+    }
+}
+
+/// Reads the work from standard input, and returns the files to submit. If the input is text, stores the text in
+/// `submission_text` instead.
+fn collect_piped(
+    piped: &Piped,
+    args: &SubmitArgs,
+    details: Option<&v1::GetAssignmentResponse>,
+    submission_text: &mut String,
+    session: &Session,
+) -> Result<CollectedFiles> {
+    let found = details.and_then(|details| details.assignment.clone()).unwrap_or_default();
+    let settings = found.settings.clone().unwrap_or_default();
+    let (files, directory) = match piped.content(args.name.as_deref(), &found.slug, &settings)? {
+        Content::Text(_) if !submission_text.is_empty() => {
+            return Err(Error::usage("there are two texts; to submit standard input as a file, add --name FILE"));
+        }
+        Content::Text(text) => {
+            *submission_text = text;
+            (Vec::new(), false)
+        }
+        Content::File(file) => (vec![file], false),
+        Content::Folder(folder) => {
+            let files = folder::collect_directory(&content_root(&folder)?, &[], &args.folder, session)?;
+            let assignment_ref = args.assignment.clone().unwrap_or_default();
+            starter::select_files_to_submit(&assignment_ref, &found, &[], files)?
+        }
+    };
+    Ok(CollectedFiles { files, directory, unpacked: None })
+}
+
+/// The files to submit.
+struct CollectedFiles {
+    files: Vec<LocalFile>,
+    /// Whether the files are submitted as a directory.
+    directory: bool,
+    /// The temporary folder that holds the files, if they were unpacked from an archive.
+    unpacked: Option<Scratch>,
+}
+
+/// Collects the files named on the command line, or those in the folder that `start` created.
+///
+/// A single archive is unpacked if the assignment accepts a directory but not individual files.
+fn collect(
+    args: &SubmitArgs,
+    started: Option<WorkFolder>,
+    details: Option<&v1::GetAssignmentResponse>,
+    session: &Session,
+) -> Result<CollectedFiles> {
+    let settings = details.and_then(|known| known.assignment.as_ref()?.settings.as_ref());
+    let takes = |kind| settings.is_some_and(|settings| labels::accepts(settings, &[kind]));
+    if let Some(archive) = single_archive(args)
+        && takes(SubmissionType::Directory)
+        && !takes(SubmissionType::Files)
+    {
+        let scratch = Scratch::new()?;
+        zip_file::unpack(archive, scratch.path(), false)?;
+        let files = folder::collect_directory(&content_root(scratch.path())?, &[], &args.folder, session)?;
+        let count = text::count(files.len(), "file", "files");
+        output::note(&format!(
+            "{} was unpacked, because the assignment accepts a directory. It contains {count}.",
+            archive.display()
+        ));
+        return Ok(CollectedFiles { files, directory: true, unpacked: Some(scratch) });
+    }
+    let (files, directory) = match started {
+        Some(started) => started.files_to_submit(&args.folder, session)?,
+        None => folder::collect(&args.paths, &args.folder, session)?,
+    };
+    Ok(CollectedFiles { files, directory, unpacked: None })
+}
+
+/// If the command line has exactly one path and that path names an archive, returns the path.
+fn single_archive(args: &SubmitArgs) -> Option<&Path> {
+    match &*args.paths {
+        [path] if path.is_file() && zip_file::is_zip(&path.to_string_lossy()) => Some(path),
+        _ => None,
+    }
+}
+
+async fn fetch_assignment(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
+    let AssignmentRef { course, assignment } = assignment.clone();
+    session.call(v1::GetAssignmentRequest { course, assignment }).await
+}
+
+/// Returns the assignment to submit to. Also returns the working folder if the folder's files should be submitted.
+///
+/// If the command line names no assignment, uses the assignment that `start` recorded for the current folder. In that
+/// case the folder's files are submitted, unless `--text` or `--draft` is given.
+fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFolder>)> {
+    let has_text = args.text.is_some() || args.draft;
+    if args.name.is_some() && !is_piped(args) {
+        return Err(Error::usage("--name is for standard input; files keep their own names"));
+    }
+    if args.assignment.is_none() && (is_piped(args) || guest::is_on()) {
+        return Err(Error::usage("name the assignment, such as cs101/hw3"));
+    }
+    if let Some(assignment) = &args.assignment {
+        if args.paths.is_empty() && !has_text && !is_piped(args) {
+            return Err(Error::usage(
+                "name the files or the directory to submit, or give a text with --text FILE or --draft",
+            ));
+        }
+        let started = if let [path] = &*args.paths { starter::at(path, assignment)? } else { None };
+        return Ok((assignment.clone(), started));
+    }
+    let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
+    let started = starter::find(&here)?.ok_or_else(|| {
+        Error::usage(
+            "name the assignment, such as cs101/hw3; you can leave it out only in a folder that `start` created",
+        )
+    })?;
+    Ok((started.assignment.clone(), Some(started).filter(|_| !has_text)))
+}
+
+/// Fetches the receipt and saves it in the default location, and also in `destination` if given.
+async fn save_receipt(
+    submission: &v1::Submission,
+    destination: Option<&Destination>,
+    session: &Session,
+) -> Result<(SignedReceipt, PathBuf)> {
+    let (signed, path) = receipt::save_for_submission(submission, session).await?;
+    if let Some(destination) = destination {
+        destination.write(signed.text.as_bytes(), false)?;
+    }
+    Ok((signed, path))
+}
+
+/// Formats the confirmation message: the attempt, its submission time and its digests. If this attempt isn't the one
+/// that counts, the message says so.
+fn confirmation_text(
+    submission: &v1::Submission,
+    counted: &v1::Counted,
+    signed: Option<&(SignedReceipt, PathBuf)>,
+) -> String {
+    let mut lines = vec![format!(
+        "Submitted {}/{}, attempt {}, at {}, {}.",
+        submission.course_slug,
+        submission.assignment_slug,
+        submission.attempt,
+        text::time(submission.submitted_at_ms),
+        lateness::timeliness(submission)
+    )];
+    if ![0, submission.attempt].contains(&counted.attempt) {
+        lines.push(submission::explain_still_counts_with_hint(submission, counted));
+    }
+    match signed {
+        Some((signed, _)) if guest::is_on() => lines.push(format!("\n{}", text::clean_body(&signed.text))),
+        Some((signed, path)) => lines.push(format!(
+            "\n{}\nThe receipt is saved as {}. To verify it: receipt verify FILE",
+            text::clean_body(&signed.text),
+            path.display()
+        )),
+        None => lines.extend(digest_lines(submission)),
+    }
+    lines.join("\n")
+}
+
+/// Lists the submission's digests and sizes. Shown when there is no signed receipt.
+fn digest_lines(submission: &v1::Submission) -> Vec<String> {
+    let mut lines = Vec::new();
+    if !submission.text_digest.is_empty() {
+        lines.push(format!(
+            "  {}  text ({})",
+            text::hex(&submission.text_digest),
+            text::size(submission.text.len() as u64)
+        ));
+    }
+    for file in &submission.files {
+        lines.push(format!("  {}  {} ({})", text::hex(&file.digest), text::clean(&file.name), text::size(file.size)));
+    }
+    lines.push("A majority of the servers has stored it.".into());
+    lines
+}
+
+/// Says why work became a late-work request: the assignment is closed, or the allowance can't pay.
+fn late_work_error(
+    assignment: &AssignmentRef,
+    found: Option<&v1::Assignment>,
+    request: &v1::ExtensionRequest,
+) -> Error {
+    let at_ms = request.offered_at_ms;
+    let open = found.filter(|found| found.mine.and_then(|mine| mine.lock_at_ms).is_none_or(|lock_ms| at_ms <= lock_ms));
+    let unpaid = open.and_then(|found| late_rule::cost_at(found, at_ms, "this late work"));
+    let reason = unpaid.unwrap_or_else(|| format!("{assignment} is closed."));
+    Error::PastLockDate {
+        message: format!(
+            "NOT submitted: {reason}\nYour work is kept as late-work request {}. Your instructor decides whether to \
+             accept it.",
+            request.request_id
+        ),
+    }
+}

@@ -1,0 +1,163 @@
+//! The screen for choosing the files or the directory to submit.
+
+use std::path::PathBuf;
+
+use lectern_proto::v1;
+use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
+use lectern_tui_kit::program::KitAnswer;
+use lectern_tui_kit::remote::RequestId;
+use lectern_tui_kit::render_context::Canvas;
+use lectern_tui_kit::screen::{Cx, KitWork, Screen};
+use lectern_tui_kit::widgets::file_picker::{FilePicker, MARK};
+use lectern_tui_kit::widgets::{Outcome, Part};
+use ratatui::layout::Rect;
+
+use super::keys::{CONFIRM_DIRECTORY, CONFIRM_FILES, FILES_SCOPE};
+use crate::app::model::{AssignmentRef, Model, ScreenResult};
+use crate::app::program::Student;
+use crate::submit::screen::SubmitScreen;
+use crate::ui::labels;
+
+/// The next step after the user has chosen files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AfterPick {
+    /// Open the submit screen with the chosen files.
+    Submit,
+    /// Return the chosen files to the previous screen.
+    Return,
+}
+
+/// A file picker for an assignment's submission.
+pub struct FilesScreen {
+    assignment_ref: AssignmentRef,
+    after_pick: AfterPick,
+    picker: FilePicker,
+    /// The latest directory listing request. Responses to earlier requests are ignored, including failures.
+    listing_request: RequestId,
+}
+
+impl FilesScreen {
+    /// Creates a picker that starts in the current directory.
+    pub fn new(assignment_ref: AssignmentRef, after_pick: AfterPick) -> Self {
+        Self::starting_in(".", assignment_ref, after_pick)
+    }
+
+    /// Creates a picker that starts in the directory `start`.
+    pub fn starting_in(start: impl Into<PathBuf>, assignment_ref: AssignmentRef, after_pick: AfterPick) -> Self {
+        let home = lectern_platform::fs::home_dir();
+        Self { assignment_ref, after_pick, picker: FilePicker::new(start, home), listing_request: RequestId::default() }
+    }
+
+    /// Requests a directory listing if the picker needs one. The picker does no I/O itself.
+    fn request_listing(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(dir) = self.picker.wants() {
+            self.listing_request = cx.kit(KitWork::List(dir));
+        }
+    }
+
+    fn finish_with(&self, paths: Vec<PathBuf>, cx: &mut Cx<'_, Student>) {
+        match self.after_pick {
+            AfterPick::Submit => cx.replace(SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths)),
+            AfterPick::Return => {
+                cx.model.screen_result = Some((self.assignment_ref.clone(), ScreenResult::Files(paths)));
+                cx.pop();
+            }
+        }
+    }
+
+    fn finish_with_chosen(&self, cx: &mut Cx<'_, Student>) {
+        let chosen = self.picker.chosen();
+        if !chosen.is_empty() {
+            self.finish_with(chosen, cx);
+        }
+    }
+}
+
+impl Screen<Student> for FilesScreen {
+    fn scope(&self) -> &'static Scope {
+        &FILES_SCOPE
+    }
+
+    fn title(&self, _model: &Model) -> String {
+        "files".into()
+    }
+
+    fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
+        match *action {
+            CONFIRM_FILES if self.picker.chosen().is_empty() => {
+                Some("Select a file, or mark several with space.".into())
+            }
+            CONFIRM_DIRECTORY if self.picker.dir().as_os_str().is_empty() => {
+                Some("The directory is still being read.".into())
+            }
+            CONFIRM_DIRECTORY => {
+                let settings = model.assignment(&self.assignment_ref)?.settings.as_ref()?;
+                let refuses = !labels::accepts(settings, &[v1::SubmissionType::Directory]);
+                refuses.then(|| format!("This assignment accepts {}, not a directory.", labels::accepted(settings)))
+            }
+            MARK if self.picker.is_dir_selected() => Some(match self.disabled(&CONFIRM_DIRECTORY, model) {
+                None => "Only files can be selected. Press D to submit a directory.".into(),
+                Some(_) => "Only files can be selected. Press enter to open this directory.".into(),
+            }),
+            _ => None,
+        }
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, Student>) {
+        self.request_listing(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
+        let handled = match *action {
+            CONFIRM_FILES => {
+                self.finish_with_chosen(cx);
+                true
+            }
+            CONFIRM_DIRECTORY => {
+                self.finish_with(vec![self.picker.chosen_dir()], cx);
+                true
+            }
+            REFRESH => {
+                self.picker.refresh();
+                true
+            }
+            OPEN => {
+                if !self.picker.act(action) {
+                    self.finish_with_chosen(cx);
+                }
+                true
+            }
+            _ => self.picker.act(action),
+        };
+        self.request_listing(cx);
+        handled
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.picker)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.picker)
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        if outcome == Outcome::Chosen {
+            self.finish_with_chosen(cx);
+        }
+        self.request_listing(cx);
+    }
+
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        if let KitAnswer::Listed(listing) = answer
+            && request == self.listing_request
+        {
+            self.picker.listed(listing);
+            self.request_listing(cx);
+        }
+    }
+
+    fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        self.picker.view(area, canvas, true);
+    }
+}

@@ -1,0 +1,280 @@
+//! Effects for submitting work. They scan the files, then retry the submission until the cluster accepts or refuses it.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use lectern_cli::coursework::folder::Junk;
+use lectern_cli::coursework::{folder, receipt, starter};
+use lectern_client::outbox::{Outbox, is_cluster_unavailable};
+use lectern_client::{
+    Client, Link, LocalFile, NewSubmission, STARTER_FILE, Skipped, Stage, Walk, submit_work, walk_directory,
+};
+use lectern_proto::v1;
+use lectern_session::{Error, Session, guest};
+use lectern_tui_kit::program::{RETRY_DELAY, Reply};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::shared::check_auth;
+
+use super::outbox;
+use crate::app::effects::Message;
+use crate::app::model::AssignmentRef;
+use crate::app::program::Student;
+
+/// How long to wait for a new leader before queueing the work. Without this wait, an ordinary election would needlessly
+/// give the work a later submission time.
+const ELECTION_WAIT: Duration = Duration::from_secs(3);
+
+/// The work to submit.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SubmitRequest {
+    /// The assignment to submit to.
+    pub assignment_ref: AssignmentRef,
+    /// The user who is submitting.
+    pub username: String,
+    /// The submission's text, or empty if there is none.
+    pub text: String,
+    /// A note to the grader.
+    pub comment: String,
+    /// A list of files, or a single directory.
+    pub paths: Vec<PathBuf>,
+    /// Whether to include files that are rarely part of the work, such as `node_modules`, when submitting a directory.
+    pub with_junk: bool,
+}
+
+/// A file selected for submission.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PickedFile {
+    /// The file's name in the submission.
+    pub name: String,
+    /// The size in bytes.
+    pub size: u64,
+}
+
+/// The result of scanning the paths selected for submission.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PickedFiles {
+    /// The files that were found.
+    pub files: Vec<PickedFile>,
+    /// Whether the files are submitted as a directory.
+    pub directory: bool,
+    /// The files left out, and why.
+    pub skipped: Vec<String>,
+    /// Files in a directory that are rarely part of the work, such as `node_modules`.
+    pub junk: Vec<Junk>,
+    /// A hint to show if there are too many files. It names the folder with the most files and explains how to exclude
+    /// that folder.
+    pub largest_folder_hint: Option<String>,
+}
+
+/// The progress of a submission.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Progress {
+    /// The files are being hashed. Contains the number of bytes read so far.
+    Reading(u64),
+    /// The cluster has recorded the files' digests.
+    Pledged {
+        /// When the digests were recorded, in milliseconds.
+        at_ms: i64,
+        /// Whether the assignment had already closed.
+        after_lock: bool,
+    },
+    /// The files are being uploaded.
+    Uploading {
+        /// The number of bytes uploaded so far.
+        done: u64,
+        /// The total number of bytes to upload.
+        total: u64,
+    },
+    /// The upload is complete, and the submission is being recorded.
+    Submitting,
+    /// Submitting failed temporarily and is being retried.
+    Waiting {
+        /// The error from the last try.
+        failure: Failure,
+        /// Whether the work is in the outbox, so that the user can safely quit.
+        queued: bool,
+    },
+    /// The submission's progress could not be saved on this machine, so the submission can't resume after an
+    /// interruption.
+    LocalSaveFailed(Failure),
+}
+
+/// The outcome of work that the cluster has stored.
+#[derive(Clone, Debug, PartialEq)]
+pub enum SubmitResult {
+    /// The work was accepted as an attempt.
+    Submission(Box<AcceptedAttempt>),
+    /// The work arrived after the assignment closed, and was stored as a late-work request.
+    LateWorkRequest,
+}
+
+/// An attempt that the cluster has accepted.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AcceptedAttempt {
+    /// The new submission.
+    pub submission: v1::Submission,
+    /// The attempt that now counts.
+    pub counted: v1::Counted,
+    /// The path of the signed receipt, or the error that prevented saving it.
+    pub receipt: Result<PathBuf, Failure>,
+}
+
+/// Collects the files at `paths`, which is a list of files or a single directory. The returned flag is true for a
+/// directory.
+fn collect(paths: &[PathBuf]) -> Result<(Walk, bool), Error> {
+    if let [path] = paths
+        && path.is_dir()
+    {
+        let mut walk = walk_directory(path)?;
+        // Ignore errors in the folder's `.lectern.toml`. They must not prevent a submission.
+        if path.join(STARTER_FILE).is_file()
+            && let Ok(Some(started)) = starter::find(path)
+        {
+            let (left_out, work): (Vec<_>, Vec<_>) = walk.files.into_iter().partition(|file| started.leaves_out(file));
+            walk.files = work;
+            let skip = |file: LocalFile| Skipped { path: file.path, reason: "not part of your work".into() };
+            walk.skipped.extend(left_out.into_iter().map(skip));
+        }
+        return Ok((walk, true));
+    }
+    let files: Result<Vec<LocalFile>, _> = paths.iter().map(LocalFile::new).collect();
+    Ok((Walk { files: files?, ..Walk::default() }, false))
+}
+
+/// Lists the files that would be submitted from `paths`, and those that would be skipped.
+pub async fn scan_files(paths: Vec<PathBuf>) -> Result<PickedFiles, Failure> {
+    let scanned = tokio::task::spawn_blocking(move || {
+        let (walk, directory) = collect(&paths)?;
+        let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
+        let skipped = skipped.chain(walk.ignored.iter().map(|ignored| format!("{ignored}, by .gitignore"))).collect();
+        let junk = if directory { folder::find_junk(walk.files.iter().map(|file| &*file.name)) } else { Vec::new() };
+        let largest_folder_hint = folder::largest_folder_hint(&walk.files).filter(|_| directory);
+        let mut files = Vec::new();
+        for file in walk.files {
+            let size = std::fs::metadata(&file.path).map_err(|error| Error::io(&file.path, error))?.len();
+            files.push(PickedFile { name: file.name, size });
+        }
+        Ok::<_, Error>(PickedFiles { files, directory, skipped, junk, largest_folder_hint })
+    });
+    scanned.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)
+}
+
+/// Returns an `UNREACHABLE` error if the client already knows that the cluster is unreachable. If the client is still
+/// retrying, this first waits up to `ELECTION_WAIT` for a new leader.
+async fn unreachable_error(client: &Client) -> Option<Error> {
+    let mut link = client.link();
+    let since = if let Link::Retrying { since, .. } = &*link.borrow() { Some(*since) } else { None };
+    if let Some(since) = since {
+        let retrying_ended = link.wait_for(|link| !matches!(link, Link::Retrying { .. }));
+        // Ignore the result. The link's state is checked below, whether or not the wait timed out.
+        let _ = tokio::time::timeout_at((since + ELECTION_WAIT).into(), retrying_ended).await;
+    }
+    match &*link.borrow() {
+        Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::unavailable("UNREACHABLE", reason)),
+        Link::Connecting | Link::Up { .. } => None,
+    }
+}
+
+/// Submits work, retrying while the cluster is unavailable. The client's journal lets each try resume where the
+/// previous one stopped.
+pub async fn send(session: &Session, request: SubmitRequest, reply: &Reply<Student>) -> Result<SubmitResult, Failure> {
+    let SubmitRequest { assignment_ref, username, text, comment, paths, with_junk } = request;
+    let scanned = tokio::task::spawn_blocking(move || collect(&paths)).await;
+    let (walk, directory) = scanned.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)?;
+    let mut files = walk.files;
+    if directory && !with_junk {
+        let junk = folder::find_junk(files.iter().map(|file| &*file.name));
+        files.retain(|file| !folder::is_junk(&junk, &file.name));
+    }
+    let work = NewSubmission {
+        course: assignment_ref.course,
+        assignment: assignment_ref.assignment,
+        text,
+        comment,
+        files,
+        directory,
+        push: None,
+    };
+    let on_stage = |stage: Stage<'_>| {
+        let progress = match stage {
+            // Don't use `send_lossy`. With that method, a later update could replace this warning before the user sees
+            // it.
+            Stage::JournalFailed(problem) => {
+                let (reply, warning) = (reply.clone(), Progress::LocalSaveFailed(problem.into()));
+                tokio::spawn(async move { reply.send(Message::Progress(warning)).await });
+                return;
+            }
+            Stage::Digesting { bytes } => Progress::Reading(bytes),
+            Stage::Pledged(pledge) => Progress::Pledged { at_ms: pledge.pledged_at_ms, after_lock: pledge.after_lock },
+            Stage::Uploading(progress) => {
+                Progress::Uploading { done: progress.bytes_done, total: progress.bytes_total }
+            }
+            Stage::Submitting => Progress::Submitting,
+        };
+        reply.send_lossy(Message::Progress(progress));
+    };
+    let (dirs, owner) = (session.profiles().dirs(), session.owner_of(&username));
+    let outbox = Outbox::new(dirs, &owner);
+    // An unreadable outbox must not prevent submitting.
+    let mut item = outbox.requeue_if_present(&work).await.unwrap_or_default();
+    // If the cluster is known to be unreachable, queue the work without trying to send it. Trying takes half a minute,
+    // and a user who quit during that time would lose the work.
+    let mut connect_error = unreachable_error(session.client()).await;
+    loop {
+        let ready = match connect_error.take() {
+            Some(error) => Err(error),
+            None => outbox::send_earlier(session, &outbox, &work, item.as_ref()).await,
+        };
+        let sent = match (ready, &item) {
+            (Err(error), _) => Err(error),
+            (Ok(()), None) => submit_work(session.client(), dirs, &owner, &work, &on_stage).await.map(Some),
+            (Ok(()), Some(item)) => outbox.send(session.client(), item, &on_stage).await,
+        };
+        if let Err(error) = &sent
+            && is_cluster_unavailable(error)
+            && item.is_none()
+            && !guest::is_on()
+        {
+            match outbox.queue(&work, error).await {
+                Ok(queued) => {
+                    item = Some(queued);
+                    outbox::notify_queued(session, reply).await;
+                }
+                Err(problem) => reply.send(Message::Progress(Progress::LocalSaveFailed(problem.into()))).await,
+            }
+        }
+        match check_auth(sent, reply).await {
+            Ok(Some(response)) => return finish_submission(response, session).await,
+            Ok(None) if item.as_ref().is_some_and(|item| !outbox.contains(item)) => {
+                return Err(Failure::local("it was sent or discarded from another window"));
+            }
+            Ok(None) => {}
+            Err(failure) if failure.transient => {
+                reply.send_lossy(Message::Progress(Progress::Waiting { failure, queued: item.is_some() }));
+            }
+            // The work stays in the outbox and is sent once its owner signs in again.
+            Err(failure) if item.is_some() && failure.has_reason("NOT_SIGNED_IN") => {
+                return Err(Failure { reason: "QUEUED".into(), ..failure });
+            }
+            Err(failure) => return Err(failure),
+        }
+        tokio::time::sleep(RETRY_DELAY).await;
+    }
+}
+
+/// Converts the cluster's response into a `SubmitResult`. For an accepted attempt, also fetches and saves the receipt.
+pub async fn finish_submission(
+    response: lectern_client::SubmitOutcome,
+    session: &Session,
+) -> Result<SubmitResult, Failure> {
+    match (response.submission, response.extension_request) {
+        (Some(submission), _) => {
+            let receipt = receipt::save_for_submission(&submission, session).await;
+            let receipt = receipt.map(|(_, path)| path).map_err(Failure::from);
+            let counted = response.counted.unwrap_or_default();
+            Ok(SubmitResult::Submission(Box::new(AcceptedAttempt { submission, counted, receipt })))
+        }
+        (None, Some(_)) => Ok(SubmitResult::LateWorkRequest),
+        (None, None) => Err(Failure::local("the server answered with neither a submission nor a request")),
+    }
+}

@@ -1,0 +1,52 @@
+//! Showing, joining and leaving teams.
+
+pub mod args;
+pub mod command;
+pub mod keys;
+pub mod screen;
+
+use lectern_cli::courses::team;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Query, Result, Session};
+
+/// A team set and its teams.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Teams {
+    /// The team set, including the student's own team.
+    pub set: v1::TeamSet,
+    /// All teams in the set.
+    pub teams: Vec<v1::Team>,
+}
+
+/// Reads a team set and its teams.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TeamsOfSet {
+    /// The course's slug.
+    pub course: String,
+    /// The team set's name.
+    pub set: String,
+}
+
+impl Query for TeamsOfSet {
+    type Output = Teams;
+    const EVENTS: &[EventKind] = &[EventKind::Team];
+
+    fn course(&self) -> Option<&str> {
+        Some(&self.course)
+    }
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        let sets = session.call(v1::ListTeamSetsRequest { course: self.course.clone() }).await?.team_sets;
+        let set = sets.into_iter().find(|known| known.name == self.set).unwrap_or_default();
+        Ok(Teams { set, teams: team::in_set(&self.course, &self.set, session).await? })
+    }
+}
+
+fn join(course: &str, team_set: &str, team: String) -> v1::JoinTeamRequest {
+    v1::JoinTeamRequest { course: course.to_owned(), team_set: team_set.to_owned(), team }
+}
+
+fn leave(course: &str, team_set: &str) -> v1::LeaveTeamRequest {
+    v1::LeaveTeamRequest { course: course.to_owned(), team_set: team_set.to_owned() }
+}

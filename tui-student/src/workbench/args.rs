@@ -1,0 +1,18 @@
+//! The arguments of this feature's subcommands.
+
+use clap::Args;
+use lectern_session::args::{AssignmentRef, ForceArg};
+use std::path::PathBuf;
+
+/// The arguments of `start`.
+#[derive(Args, Debug)]
+pub struct StartArgs {
+    /// The assignment, such as `cs101/hw3`.
+    pub assignment: AssignmentRef,
+    /// The folder; by default one with the assignment's name.
+    #[arg(long)]
+    pub dir: Option<PathBuf>,
+    /// The option to replace existing files.
+    #[command(flatten)]
+    pub force: ForceArg,
+}

@@ -1,0 +1,149 @@
+//! The steps on an assignment's working folder: creating it, watching it, and running the public tests on it.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant, SystemTime};
+
+use lectern_cli::checks::public_tests;
+use lectern_cli::checks::public_tests::Run;
+use lectern_cli::checks::remote_tests::RemoteRun;
+use lectern_cli::coursework::transfer::Download;
+use lectern_cli::coursework::{assignment, folder, starter, submission, transfer};
+use lectern_client::{LocalFile, walk_directory};
+use lectern_proto::v1;
+use lectern_session::args::ForceArg;
+use lectern_session::{Error, Result, Session};
+
+use crate::app::model::AssignmentRef;
+use crate::ui::in_background;
+
+/// The minimum delay between two scans of an unchanged folder.
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// The delay between scans is at least the last scan's duration times this factor. This limits the CPU time spent on a
+/// large folder.
+const POLL_BACKOFF: u32 = 20;
+/// A change is reported only once the folder has stayed the same for this long, because editors save a file in several
+/// steps.
+const SETTLE_TIME: Duration = Duration::from_millis(50);
+
+/// A file in a working folder.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WorkFile {
+    /// The path inside the folder.
+    pub name: String,
+    /// The size in bytes.
+    pub size: u64,
+    /// When the file was last saved.
+    pub modified: SystemTime,
+}
+
+/// Creates a working folder in the current directory. Downloads the files of the student's latest attempt into it, plus
+/// any starter files that the attempt lacks. No existing file is replaced.
+pub async fn start(assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
+    let details = assignment::get(assignment_ref, session).await?;
+    let here = std::env::current_dir().map_err(|error| Error::io(".", error))?;
+    let path = here.join(transfer::local_name(&details.slug));
+    let submitted = submission::latest(assignment_ref, session).await?.map(|latest| latest.files).unwrap_or_default();
+    let is_new = |file: &v1::FileRef| !path.join(transfer::local_name(&file.name)).exists();
+    let submitted: Vec<v1::FileRef> = submitted.into_iter().filter(is_new).collect();
+    let mut wanted = details.attachments.clone();
+    wanted.retain(|file| is_new(file) && submitted.iter().all(|own| own.name != file.name));
+    let begun = starter::begin_with(&path, assignment_ref, &details, &wanted, ForceArg::default(), session).await?;
+    // Let the submitted files overwrite those just unpacked from a starter archive. Files that existed earlier were
+    // filtered out above.
+    let force = ForceArg { force: !begun.unpacked.is_empty() };
+    transfer::save_all(&Download::in_dir(&path, &submitted), force, session).await?;
+    Ok(path)
+}
+
+/// Waits until the folder's files differ from `known`, then returns them. Doesn't wait if `known` is `None`.
+pub async fn watch(path: &Path, known: Option<Vec<WorkFile>>) -> Result<Vec<WorkFile>> {
+    let mut last = known.clone();
+    loop {
+        let (began, path) = (Instant::now(), path.to_owned());
+        let files = in_background(move || list(&path)).await?;
+        let is_unchanged = known.as_ref() == Some(&files);
+        if known.is_none() || (!is_unchanged && last.as_ref() == Some(&files)) {
+            return Ok(files);
+        }
+        let pause = if is_unchanged { POLL_INTERVAL.max(began.elapsed() * POLL_BACKOFF) } else { SETTLE_TIME };
+        last = Some(files);
+        tokio::time::sleep(pause).await;
+    }
+}
+
+/// Lists the student's files, sorted by name. Skips generated junk files and editors' temporary files.
+fn list(path: &Path) -> Result<Vec<WorkFile>> {
+    let found = walk_directory(path)?.files;
+    let junk = folder::find_junk(found.iter().map(|file| &*file.name));
+    let own = found.iter().filter(|file| !folder::is_junk(&junk, &file.name) && !starter::is_editor_file(&file.name));
+    let stat = |file: &LocalFile| {
+        let metadata = std::fs::metadata(&file.path).ok()?;
+        Some(WorkFile { name: file.name.clone(), size: metadata.len(), modified: metadata.modified().ok()? })
+    };
+    let mut files: Vec<WorkFile> = own.filter_map(stat).collect();
+    files.sort_by(|a, b| a.name.cmp(&b.name));
+    Ok(files)
+}
+
+/// Returns the files that would be submitted from a working folder, and whether they would be submitted as one
+/// directory rather than as separate files.
+async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<LocalFile>, bool)> {
+    let (path, assignment_ref) = (path.to_owned(), assignment_ref.clone());
+    in_background(move || {
+        let gone = || Error::local_file(format!("{} is no longer the folder for {assignment_ref}", path.display()));
+        let (files, is_directory) = starter::at(&path, &assignment_ref)?.ok_or_else(gone)?.work_files()?;
+        if files.is_empty() {
+            return Err(Error::local_file(format!("{} has no files yet", path.display())));
+        }
+        Ok((files, is_directory))
+    })
+    .await
+}
+
+/// Returns the paths to submit for a working folder.
+pub async fn paths_to_submit(path: PathBuf, assignment_ref: &AssignmentRef) -> Result<Vec<PathBuf>> {
+    let (files, is_directory) = work_files(&path, assignment_ref).await?;
+    Ok(if is_directory { vec![path] } else { files.into_iter().map(|file| file.path).collect() })
+}
+
+/// Runs the public tests on a working folder.
+pub async fn test(
+    path: &Path,
+    assignment_ref: &AssignmentRef,
+    allow_setup: bool,
+    session: &Session,
+) -> Result<v1::Check> {
+    if !public_tests::can_run_here() {
+        public_tests::find(assignment_ref, session).await?;
+        return Err(Error::local_file("they need Linux"));
+    }
+    let (files, _) = work_files(path, assignment_ref).await?;
+    let run = Run::prepare(assignment_ref, files, allow_setup, session).await?;
+    run.require_no_image()?;
+    run.result().await
+}
+
+/// Sends a working folder's files to the cluster, which runs the public tests on them.
+pub async fn test_remotely(path: &Path, assignment_ref: &AssignmentRef, session: &Session) -> Result<v1::PublicRun> {
+    let (files, _) = work_files(path, assignment_ref).await?;
+    RemoteRun::begin(assignment_ref, files, session).await?.finish(session, |_| {}).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn folder_watcher_ignores_temporary_editor_files() {
+        let dir = tempfile::tempdir().unwrap();
+        let write = |name: &str, text: &str| std::fs::write(dir.path().join(name), text).unwrap();
+        write("main.py", "1");
+        let before = watch(dir.path(), None).await.unwrap();
+        write(".main.py.swp", "typing");
+        write("main.py~", "1");
+        assert_eq!(list(dir.path()).unwrap(), before);
+        write("main.py", "1 + 1");
+        let after = watch(dir.path(), Some(before)).await.unwrap();
+        assert_eq!(after.iter().map(|file| (&*file.name, file.size)).collect::<Vec<_>>(), [("main.py", 5)]);
+    }
+}

@@ -1,0 +1,41 @@
+//! The actions and key bindings of this feature's screens.
+
+use lectern_tui_kit::action::{Action, Group, PANEL_KEYS, READER_MOVES, Scope};
+
+use crate::ui::keys::{NEXT_PANEL, START};
+
+/// Opens a file of the working folder in the user's editor.
+pub const EDIT_FILE: Action = Action::new(
+    "edit",
+    &["e"],
+    "edit",
+    "Edit the selected file, or the one that the test is about ($VISUAL, $EDITOR).",
+)
+.in_bar();
+/// Creates a file in the working folder.
+pub const NEW_FILE: Action =
+    Action::new("new-file", &["a", "n"], "add file", "Create a file, and open it in your editor.").in_bar();
+/// Asks why the selected test failed.
+pub const WHY: Action = Action::new("why", &["w"], "why", "Explain why the selected test failed.").in_bar();
+/// Opens the submission screen with the working folder's files.
+pub const SUBMIT_FOLDER: Action =
+    Action::new("submit", &["ctrl-s"], "submit …", "Review and submit the files in your folder.").in_bar();
+/// Switches between the results of the working folder and of the latest attempt.
+pub const SWITCH_RESULTS: Action = Action::new(
+    "results",
+    &["t"],
+    "other results",
+    "Switch between the results of your folder and your latest attempt.",
+)
+.in_bar();
+/// Runs the public tests on one of the cluster's runners.
+pub const RUN_ON_SERVER: Action =
+    Action::new("run-on-server", &["r"], "run on server", "Run the public tests on the server, without submitting.");
+const WORKBENCH: Group = Group {
+    name: "workbench",
+    title: "Tests",
+    actions: &[EDIT_FILE, WHY, START, SUBMIT_FOLDER, NEW_FILE, SWITCH_RESULTS, RUN_ON_SERVER, NEXT_PANEL],
+};
+/// The screen that shows the results of the automatic tests.
+pub const WORKBENCH_SCOPE: Scope =
+    Scope { name: "check", title: "Automatic tests", groups: &[&WORKBENCH, &PANEL_KEYS, &READER_MOVES] };

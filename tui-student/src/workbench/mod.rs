@@ -1,0 +1,109 @@
+//! Working on an assignment in a folder, and running its public tests there.
+
+pub mod args;
+pub mod command;
+mod folder;
+pub mod keys;
+pub mod screen;
+#[cfg(test)]
+pub mod tests;
+
+pub use folder::WorkFile;
+
+use std::path::PathBuf;
+
+use lectern_cli::coursework::starter;
+use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
+use lectern_session::{Change, Query, Result, Session};
+
+use crate::app::model::AssignmentRef;
+
+/// The assignment's working folder on this machine, if there is one.
+#[derive(Clone, Debug, PartialEq)]
+pub struct WorkingFolder(pub AssignmentRef);
+
+impl Query for WorkingFolder {
+    type Output = Option<PathBuf>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        Ok(starter::locate(&self.0, session).await)
+    }
+}
+
+/// Creates the assignment's working folder in the current directory, and returns its path.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StartFolder(pub AssignmentRef);
+
+impl Change for StartFolder {
+    type Output = PathBuf;
+
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        folder::start(&self.0, session).await
+    }
+}
+
+/// The files of a working folder, as soon as they differ from the known ones.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FolderChange {
+    /// The working folder.
+    pub folder: PathBuf,
+    /// The known files, or `None` to answer at once.
+    pub known: Option<Vec<WorkFile>>,
+}
+
+impl Query for FolderChange {
+    type Output = Vec<WorkFile>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, _session: &Session) -> Result<Self::Output> {
+        folder::watch(&self.folder, self.known.clone()).await
+    }
+}
+
+/// The paths to submit for a working folder.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FolderPaths(pub AssignmentRef, pub PathBuf);
+
+impl Query for FolderPaths {
+    type Output = Vec<PathBuf>;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, _session: &Session) -> Result<Self::Output> {
+        folder::paths_to_submit(self.1.clone(), &self.0).await
+    }
+}
+
+/// The result of the public tests on a working folder.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LocalTests {
+    /// The assignment.
+    pub assignment_ref: AssignmentRef,
+    /// The working folder.
+    pub folder: PathBuf,
+    /// Whether the tests' setup script may run.
+    pub allow_setup: bool,
+}
+
+impl Query for LocalTests {
+    type Output = v1::Check;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        folder::test(&self.folder, &self.assignment_ref, self.allow_setup, session).await
+    }
+}
+
+/// The result of the public tests on a working folder, from a runner.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RemoteTests(pub AssignmentRef, pub PathBuf);
+
+impl Query for RemoteTests {
+    type Output = v1::PublicRun;
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<Self::Output> {
+        folder::test_remotely(&self.1, &self.0, session).await
+    }
+}

@@ -1,0 +1,166 @@
+//! Draws the workbench.
+
+use lectern_cli::checks::{check, remote_tests};
+use lectern_tui_kit::remote::Failure;
+use lectern_tui_kit::render_context::{Canvas, RenderContext};
+use lectern_tui_kit::theme::Theme;
+use lectern_tui_kit::{placeholders, text};
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+
+use super::results::Row;
+use super::{Panel, Workbench, difference};
+use crate::app::model::Model;
+use crate::ui::header;
+use crate::ui::layout::{has_two_columns, split_at, stack, table_height};
+
+/// The minimum height for showing the code below the result.
+const MIN_CODE_HEIGHT: u16 = 24;
+
+/// The screen lines of the selected test's output, cached for one width and theme.
+pub(super) struct Detail {
+    key: (String, u16, Theme),
+    lines: Vec<Line<'static>>,
+}
+
+impl Workbench {
+    pub(super) fn draw(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let lines = self.header_lines(model, area, canvas.ctx);
+        let mut area = header::draw(lines, area, canvas);
+        if let Some(input) = &self.new_name {
+            input.view("New file: ", Rect { height: area.height.min(1), ..area }, canvas, true);
+            area = Rect { y: area.y + 1, height: area.height.saturating_sub(1), ..area };
+        }
+        let tests_height = table_height(self.tests.rows().len());
+        let files_height = if self.folder.is_some() { table_height(self.files.rows().len()) } else { 0 };
+        let [tests, result, files] = if has_two_columns(area, canvas.ctx) {
+            let longest = self.tests.rows().iter().map(|row| text::width(&row.test.name)).max().unwrap_or(0);
+            let wanted = u16::try_from(longest + 14).unwrap_or(u16::MAX);
+            let (left, right) = split_at(area, wanted.clamp(30, area.width * 2 / 5));
+            let parts = stack(left, &[tests_height, files_height], 0);
+            [parts[0], right, parts[1]]
+        } else {
+            let files_height = if self.focus == Panel::Files { files_height } else { files_height.min(1) };
+            let needed = [tests_height, area.height / 2, files_height];
+            let main = usize::from(self.focus != Panel::Tests || area.height >= 14);
+            let parts = stack(area, &needed, if self.focus == Panel::Files { 2 } else { main });
+            [parts[0], parts[1], parts[2]]
+        };
+        let has_code = self.folder.is_some() && result.height >= MIN_CODE_HEIGHT;
+        let code_height = if has_code { result.height / 2 } else { 0 };
+        let result = Rect { height: result.height - code_height, ..result };
+        let code = Rect { y: result.bottom(), height: code_height, ..result };
+        self.areas.set([tests, result, files, code]);
+        if has_code {
+            let name = self.target.as_ref().map_or_else(|| "Code".into(), |(file, _)| text::clean(&file.name));
+            let inner = canvas.numbered_pane(code, 4, &name, self.focus == Panel::Code);
+            if self.target.is_some() {
+                self.code.view(inner, canvas);
+            }
+        }
+        let inner = canvas.numbered_pane(tests, 1, "Tests", self.focus == Panel::Tests);
+        self.tests.view(inner, canvas, self.focus == Panel::Tests);
+        self.draw_result(result, canvas);
+        if !files.is_empty() {
+            let inner = canvas.numbered_pane(files, 3, "Files", self.focus == Panel::Files);
+            self.files.view(inner, canvas, self.focus == Panel::Files);
+        }
+    }
+
+    /// Returns the last component of the working folder's path, such as `hw1/`.
+    fn folder_name(&self) -> String {
+        let name = self.folder.as_ref().and_then(|folder| folder.file_name()).unwrap_or_default();
+        format!("{}/", text::clean(&name.to_string_lossy()))
+    }
+
+    fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let mut facts: Vec<Line<'static>> = Vec::new();
+        match self.check() {
+            Some(found) if check::has_score(found) => {
+                let summary = found.report.as_ref().map(check::summarise).unwrap_or_default();
+                let style = if check::is_failing(&summary) { theme.warn } else { theme.good };
+                let (part, whole) = check::fraction(&summary);
+                let mut spans = ctx.meter(part, whole, 10, style).to_vec();
+                spans.push(Span::styled(format!(" {}", check::status_text(found)), theme.title));
+                facts.push(Line::from(spans));
+                facts.extend(
+                    (summary.failed > 0).then(|| Line::styled(format!("{} failed", summary.failed), theme.bad)),
+                );
+                facts.extend((found.hidden_tests > 0).then(|| Line::raw(format!("{} hidden", found.hidden_tests))));
+            }
+            Some(found) => facts.push(Line::styled(text::clean(&check::status_text(found)), theme.info)),
+            None => {}
+        }
+        let server_run = self.server.latest.as_ref().filter(|_| self.shows_folder());
+        if let Some(run) = server_run {
+            facts.push(Line::raw(format!("{} on the server", self.folder_name())));
+            facts.push(Line::raw(remote_tests::runs_left(run)));
+        } else if self.shows_folder() {
+            facts.push(Line::raw(format!("{} on this machine", self.folder_name())));
+        } else if let Some(found) = self.check() {
+            facts.push(Line::raw(format!("attempt {}", found.attempt)));
+        }
+        if self.server.pending.is_running() {
+            facts.push(Line::styled(format!("running on the server {}", ctx.glyphs.ellipsis), theme.info));
+        } else if self.local.remote().is_loading() {
+            facts.push(Line::styled(format!("running {}", ctx.glyphs.ellipsis), theme.info));
+        }
+        let mut lines = ctx.facts(facts, area.width);
+        let setup = self.needs_setup().then(|| Failure::local("they need a setup. Press ctrl-r to allow it"));
+        let (hint, style) = match (setup.as_ref().or(self.local.remote().failure()), &self.folder) {
+            _ if self.missing.is_some() => {
+                let name = text::clean(self.missing.as_deref().unwrap_or_default());
+                (format!("This test needs {name}. Press e to create it."), theme.warn)
+            }
+            _ if server_run.is_some() && self.server.sent.as_deref() != Some(self.files.rows()) => {
+                ("Your files have changed. Press r to test them on the server.".into(), theme.warn)
+            }
+            _ if server_run.is_some() => ("Nothing was submitted. Press r to run the tests again.".into(), theme.dim),
+            (None, Some(_)) if self.shows_folder() && self.check().is_some_and(|found| found.report.is_none()) => {
+                ("Press r to run the tests on the server.".into(), theme.warn)
+            }
+            (Some(failure), _) => {
+                let why = text::clean(&placeholders::failure_message(failure));
+                (format!("Press r to test on the server. Not run on this machine: {why}."), theme.warn)
+            }
+            (None, Some(_)) if self.shows_folder() => {
+                ("The public tests run each time you save a file. They submit nothing.".into(), theme.dim)
+            }
+            (None, Some(_)) => (format!("Press t to see the results for {}.", self.folder_name()), theme.dim),
+            (None, None) if self.start_disabled_reason(model).is_none() => {
+                ("Press b to create a folder for this work, and test it as you edit.".into(), theme.dim)
+            }
+            (None, None) => return lines,
+        };
+        lines.extend(text::wrapped(&hint, area.width, style).take(header::max_lines_per_group(area).min(3)));
+        lines
+    }
+
+    fn draw_result(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let selected = self.tests.selected();
+        let title = selected.map_or_else(|| "Result".into(), |row| text::clean(&row.test.name));
+        let inner = canvas.numbered_pane(area, 2, &title, self.focus == Panel::Result);
+        let Some(row) = selected else {
+            let remote = self.submitted.remote();
+            if !self.shows_folder() && self.check().is_none() && (remote.is_loading() || remote.failure().is_some()) {
+                placeholders::draw_load_state(remote, "the result", inner, canvas);
+            }
+            return;
+        };
+        let inner = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(1), ..inner };
+        let key = (row.key.clone(), inner.width, canvas.ctx.theme);
+        let mut cached = self.detail.borrow_mut();
+        cached.take_if(|detail| detail.key != key);
+        let detail = cached.get_or_insert_with(|| Detail { lines: detail_lines(row, inner.width, canvas.ctx), key });
+        self.scroll.view(detail.lines.len(), |at| detail.lines[at].clone(), inner, canvas);
+    }
+}
+
+fn detail_lines(row: &Row, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    match (row.test.output.trim().is_empty(), row.test.passed) {
+        (false, _) => difference::lines(&row.test.output, width, ctx),
+        (true, true) => vec![Line::styled(format!("{} Passed.", ctx.glyphs.done), ctx.theme.good)],
+        (true, false) => vec![Line::styled("Failed. The test gives no details.", ctx.theme.bad)],
+    }
+}
