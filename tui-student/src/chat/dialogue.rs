@@ -124,7 +124,7 @@ impl Dialogue {
                 ..Default::default()
             });
         }
-        cx.try_quietly(v1::MarkReadRequest {
+        cx.mark_seen(v1::MarkReadRequest {
             course: self.thread.course_slug.clone(),
             thread_number: self.thread.number,
             through_message: done.message,

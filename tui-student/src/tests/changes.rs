@@ -39,17 +39,20 @@ fn send(harness: &mut Harness<Student>, kind: EventKind, at_ms: i64) {
 fn reads(harness: &mut Harness<Student>) -> Vec<String> {
     let (mut queries, mut drafts) = (Vec::new(), Vec::new());
     let mut server = WithEffects(ServerMode::Ready, |effect: &Effect| {
-        drafts.extend(matches!(effect, Effect::ReloadDraft(_)).then(|| name(effect)));
+        drafts.extend(matches!(effect, Effect::ReloadDraft(_)).then(|| format!("{effect:?}")));
         respond(ServerMode::Ready, effect)
     });
-    harness.serve_with(&mut server, |call| queries.extend((!call.operation.is_change()).then(|| name(call.operation))));
+    harness.serve_with(&mut server, |call| {
+        queries.extend((!call.operation.is_change()).then(|| format!("{:?}", call.operation)))
+    });
     [queries, drafts].concat()
 }
 
 const NONE: [&str; 0] = [];
 
-fn name(read: &impl Debug) -> String {
-    format!("{read:?}")
+/// Returns the name under which `reads` lists a query.
+fn name(query: &impl Debug) -> String {
+    format!("Reading({query:?})")
 }
 
 fn reply(harness: &mut Harness<Student>, wanted: impl Fn(&Effect) -> bool, message: Message) {

@@ -110,6 +110,7 @@ fn sample<T: Default>(mode: ServerMode, full: impl FnOnce() -> T) -> T {
 fn local_answers(call: &mut Call<'_>) {
     call.accept::<BestEffort<v1::MarkReadRequest>>();
     call.accept::<BestEffort<v1::MarkOpenedRequest>>();
+    call.query(|_: &discussion::MarkSeen| ());
     call.query(|_: &SavedAssignment| None);
     call.query(|_: &WorkingFolder| None);
     call.query(|_: &FolderChange| workbench::tests::files(0));

@@ -280,6 +280,8 @@ fn missing_library_is_no_file_to_create() {
 #[test]
 fn unreadable_file_is_not_read_again_and_again() {
     let mut harness = start(dark());
+    harness.keys("j");
+    serve(&mut harness);
     save_file(&mut harness, 1);
     harness.answer_query::<Document>(Err(Failure::local("it is gone")));
     assert_eq!(pending::<Document>(&harness), []);

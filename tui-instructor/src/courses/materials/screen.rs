@@ -7,10 +7,10 @@ use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{Confirm, Tone};
 use lectern_tui_kit::shared::material::{self, ReaderScreen};
+use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::list::List;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use lectern_tui_kit::{shared, text};
 use ratatui::text::Line;
 
 use super::keys::{EDIT_MODULE, MATERIALS_SCOPE, NEW_MODULE, WHO_OPENED};

@@ -26,8 +26,8 @@ use crate::grading::similar::Comparison;
 use crate::grading::submissions::diff::{Base, Diff, FileDiff};
 use crate::results::final_grades::{Posted, Report, Sources};
 use data::{
-    accounts, announcement, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests,
-    library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
+    accounts, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests, library,
+    openings, people, policy, regrades, roster_preview, statistics, terms, work,
 };
 use teams::{team_sets, teams};
 

@@ -24,7 +24,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.accept::<BestEffort<v1::MarkOpenedRequest>>();
     call.query(|_: &Notifications| fake.if_busy(dates::notifications));
     call.accept::<v1::MarkReadRequest>();
-    call.accept::<BestEffort<v1::MarkReadRequest>>();
+    call.query(|_: &discussion::MarkSeen| ());
     call.accept::<MarkAllRead>();
     call.query(|_: &Search| fake.if_busy(dates::search_results));
     call.query(|_: &Dates| fake.if_busy(dates::calendar));

@@ -164,7 +164,7 @@ impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
                 announcement_id: it.announcement_id.clone(),
                 ..Default::default()
             };
-            cx.try_quietly(request);
+            cx.mark_seen(request);
         }
     }
 

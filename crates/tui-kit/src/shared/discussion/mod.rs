@@ -164,6 +164,20 @@ impl Query for Audiences {
     }
 }
 
+/// Marks a thread or an announcement as read. It runs as a query, so that quitting doesn't wait for it. If it is lost,
+/// the item is marked when the user next opens it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct MarkSeen(pub v1::MarkReadRequest);
+
+impl Query for MarkSeen {
+    type Output = ();
+    const EVENTS: &[EventKind] = &[];
+
+    async fn run(&self, session: &Session) -> Result<(), ClientError> {
+        session.call(self.0.clone()).await.map(drop)
+    }
+}
+
 /// One announcement.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AnnouncementDetails {
@@ -239,6 +253,11 @@ pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply:
 }
 
 impl<P: SharedScreens> Cx<'_, P> {
+    /// Marks a thread or an announcement as read, and ignores a failure.
+    pub fn mark_seen(&mut self, request: v1::MarkReadRequest) {
+        self.start_for_model(Job::query(MarkSeen(request), |(), _| {}).quiet());
+    }
+
     /// Sends a change on behalf of the signed-in user.
     fn send_change(&mut self, key: String, send_change: Change) -> RequestId {
         let username = P::account(self.model).username.clone();

@@ -406,7 +406,7 @@ impl<P: SharedScreens> ThreadScreen<P> {
                 through_message: last.number,
                 ..Default::default()
             };
-            cx.try_quietly(request);
+            cx.mark_seen(request);
         }
     }
 

@@ -76,6 +76,7 @@ pub struct InlinePictures {
     /// The addresses that remain to be loaded. The next one is at the end.
     waiting: Vec<String>,
     materials: Vec<v1::Material>,
+    /// The course's materials, which are listed before the first picture is loaded.
     library: Ticket<Library>,
     /// The picture that is being loaded, and its address.
     picture: Ticket<Picture>,
