@@ -27,7 +27,6 @@ use lectern_proto::{v1};
 use lectern_proto::v1::{EventKind};
 use lectern_session::{Query, Result, Session};
 use lectern_tui_kit::list_screen::{ListScreen};
-use lectern_tui_kit::listing::{ListingScreen};
 use lectern_tui_kit::place::{COURSE, Place};
 use lectern_tui_kit::shared::{SharedScreens};
 use lectern_tui_kit::shared::calendar::{CalendarScreen};
@@ -229,7 +228,7 @@ pub fn visit(place: &Place, cx: &mut Cx<'_>) {
         (_, "to-grade") => {
             cx.push(waiting::list(cx.model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default()));
         }
-        (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
+        (_, "notifications") => cx.push(ListScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
         (_, "courses") => cx.push(screen_of(Courses)),
         (_, "accounts") => cx.push(accounts::screen::list()),

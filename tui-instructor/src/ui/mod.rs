@@ -6,6 +6,7 @@ pub mod deleted_work;
 pub mod detail;
 pub mod editor;
 pub mod fields;
+pub mod filtered;
 pub mod form;
 pub mod grid;
 pub mod import;
