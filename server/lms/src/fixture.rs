@@ -2,7 +2,6 @@
 //! tables.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
     AssignmentRecord, CourseRecord, OverrideRecord, SubmissionRecord, Submitter, submitter,
 };
@@ -22,7 +21,12 @@ use crate::store::tables::Table;
 use crate::store::{Order, StoreExt, encode, lookup};
 use crate::testing::World;
 
+pub(crate) use crate::fixture_send::{cs101, on};
+
 pub(crate) const HOUR_MS: i64 = 3_600_000;
+
+/// The result of a request. The error is the name of the refusal's reason.
+pub(crate) type RunResult<T> = Result<T, String>;
 
 /// A test class. Course `cs101` has instructor ines, TA tom, and students ada and bob. Course `hist1` has student eve.
 /// The administrator is root.
@@ -53,6 +57,13 @@ impl Class {
         let bob = member("bob", &course_id, EnrollmentType::Student);
         member("eve", &other_course_id, EnrollmentType::Student);
         Self { world, course_id, other_course_id, ada, bob, assignment_count: 0 }
+    }
+
+    /// Adds an account, enrols it in `cs101` as a student, and returns its id.
+    pub(crate) fn add_student(&mut self, username: &str) -> String {
+        let user_id = self.world.person(username, AccountRights::default());
+        self.world.enroll(&self.course_id, &user_id, EnrollmentType::Student);
+        user_id
     }
 
     pub(crate) fn put<M: Message>(&mut self, table: Table, key: Vec<u8>, record: &M) {
@@ -108,13 +119,8 @@ impl Class {
 
     /// Puts ada and bob in team `Alpha` of the team set `labs`.
     pub(crate) fn team_up(&mut self) {
-        let (course, team_set) = ("cs101".to_owned(), "labs".to_owned());
-        let set = v1::CreateTeamSetRequest { course: course.clone(), name: team_set.clone(), ..Default::default() };
-        self.world.run::<v1::CreateTeamSetResponse>("ines", Body::CreateTeamSet(set)).unwrap();
-        let members = vec!["ada".into(), "bob".into()];
-        let team =
-            v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
-        self.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
+        self.send("ines", v1::CreateTeamSetRequest { name: "labs".into(), ..cs101() }).unwrap();
+        self.by("ines").set_team("labs", "Alpha", &["ada", "bob"]).unwrap();
     }
 
     /// Creates a team assignment whose grades are posted automatically. Ada then submits work for herself and bob.
@@ -142,21 +148,7 @@ impl Class {
 
     /// Changes an assignment's due date as the instructor, and runs the resulting jobs.
     pub(crate) fn postpone(&mut self, slug: &str, due_at_ms: i64) {
-        let (course, assignment) = ("cs101".to_owned(), slug.to_owned());
-        let get = v1::GetAssignmentRequest { course: course.clone(), assignment: assignment.clone() };
-        let current = self
-            .world
-            .query("ines", |view| crate::requests::coursework::assignments::get_assignment(view, &get))
-            .unwrap();
-        let current = current.assignment.unwrap();
-        let request = v1::UpdateAssignmentRequest {
-            course,
-            assignment,
-            settings: Some(AssignmentSettings { due_at_ms: Some(due_at_ms), ..current.settings.unwrap() }),
-            revision: current.revision,
-            ..v1::UpdateAssignmentRequest::default()
-        };
-        self.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
+        self.by("ines").update_assignment(slug, |settings| settings.due_at_ms = Some(due_at_ms)).unwrap();
         self.advance(0);
     }
 
@@ -168,62 +160,41 @@ impl Class {
         let key = key2(&assignment.assignment_id, &student.user_id);
         let before: Option<OverrideRecord> = store.record(Table::Overrides, &key).unwrap();
         let request = v1::SetOverrideRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
             user: user.into(),
             settings: Some(settings),
             base_revision: before.map_or(0, |before| before.revision),
-            ..v1::SetOverrideRequest::default()
+            ..on(slug)
         };
-        self.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(request)).unwrap();
+        self.send("ines", request).unwrap();
     }
 
     /// As the instructor, creates a section and gives it its own dates for an assignment.
     pub(crate) fn add_section(&mut self, name: &str, slug: &str, settings: OverrideSettings) {
-        let section = v1::CreateSectionRequest { course: "cs101".into(), name: name.into() };
-        self.world.run::<v1::CreateSectionResponse>("ines", Body::CreateSection(section)).unwrap();
-        let dates = v1::SetOverrideRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
-            section: name.into(),
-            settings: Some(settings),
-            ..v1::SetOverrideRequest::default()
-        };
-        self.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(dates)).unwrap();
+        self.send("ines", v1::CreateSectionRequest { name: name.into(), ..cs101() }).unwrap();
+        let dates = v1::SetOverrideRequest { section: name.into(), settings: Some(settings), ..on(slug) };
+        self.send("ines", dates).unwrap();
     }
 
     /// As the instructor, moves a user to another section.
     pub(crate) fn move_to(&mut self, user: &str, section: &str) {
-        let request = v1::UpdateEnrollmentRequest {
-            course: "cs101".into(),
-            user: user.into(),
-            section: Some(section.into()),
-            ..v1::UpdateEnrollmentRequest::default()
-        };
-        self.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+        let request = v1::UpdateEnrollmentRequest { user: user.into(), section: Some(section.into()), ..cs101() };
+        self.send("ines", request).unwrap();
     }
 
     /// Limits a TA to some sections.
     pub(crate) fn limit_to(&mut self, user: &str, sections: &[&str]) {
         let sections = sections.iter().map(|&name| name.to_owned()).collect();
         let request = v1::UpdateEnrollmentRequest {
-            course: "cs101".into(),
             user: user.into(),
             only_sections: Some(v1::SectionLimit { sections }),
-            ..v1::UpdateEnrollmentRequest::default()
+            ..cs101()
         };
-        self.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+        self.send("ines", request).unwrap();
     }
 
     /// As the instructor, makes a bulk change to an assignment's grades.
     pub(crate) fn change_grades(&mut self, slug: &str, change: What) -> v1::ChangeGradesResponse {
-        let request = v1::ChangeGradesRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
-            what: Some(change),
-            ..v1::ChangeGradesRequest::default()
-        };
-        self.world.run("ines", Body::ChangeGrades(request)).unwrap()
+        self.send("ines", v1::ChangeGradesRequest { what: Some(change), ..on(slug) }).unwrap()
     }
 
     /// Adds `points` to every student's grade. Returns the id of the bulk change.
@@ -233,14 +204,14 @@ impl Class {
     }
 
     /// As the instructor, replaces the course's grading policy.
-    pub(crate) fn set_policy(&mut self, policy: GradingPolicy) -> Result<v1::UpdateGradingPolicyResponse, String> {
+    pub(crate) fn set_policy(&mut self, policy: GradingPolicy) -> RunResult<v1::UpdateGradingPolicyResponse> {
         let request = v1::UpdateGradingPolicyRequest {
             course: "cs101".into(),
             policy: Some(policy),
             revision: policy::read(&self.world.store, &self.course_id).unwrap().revision,
             ..v1::UpdateGradingPolicyRequest::default()
         };
-        self.world.run("ines", Body::UpdateGradingPolicy(request))
+        self.send("ines", request)
     }
 
     /// Writes an ungraded attempt for a student directly to the tables. A late attempt is 90 seconds late.

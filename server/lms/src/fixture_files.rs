@@ -1,10 +1,11 @@
 //! Test helpers that upload files and submit work the way a client does.
 
 use lectern_proto::CHUNK_BYTES;
-use lectern_proto::internal::v1::{Advance, CourseRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, CourseRecord};
 use lectern_proto::v1::{self, FileDeclaration};
 
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101, on};
 use crate::store::StoreExt;
 use crate::store::keys::key1;
 use crate::store::tables::Table;
@@ -37,16 +38,13 @@ pub(crate) fn chunk(upload_id: &str, file_index: u32, chunk_index: u32, data: &[
 }
 
 impl Class {
-    pub(crate) fn begin_upload(&mut self, who: &str, files: &[(&str, &[u8])]) -> Result<v1::Upload, String> {
+    pub(crate) fn begin_upload(&mut self, who: &str, files: &[(&str, &[u8])]) -> RunResult<v1::Upload> {
         let files = files.iter().map(|(name, data)| declare(name, data)).collect();
-        let request = v1::BeginUploadRequest { course: "cs101".into(), files, directory: false };
-        let begun: v1::BeginUploadResponse = self.world.run(who, Body::BeginUpload(request))?;
-        Ok(begun.upload.unwrap())
+        Ok(self.send(who, v1::BeginUploadRequest { files, ..cs101() })?.upload.unwrap())
     }
 
-    pub(crate) fn put_chunk(&mut self, who: &str, request: v1::PutChunkRequest) -> Result<u32, String> {
-        let put: v1::PutChunkResponse = self.world.run(who, Body::PutChunk(request))?;
-        Ok(put.missing_in_file)
+    pub(crate) fn put_chunk(&mut self, who: &str, request: v1::PutChunkRequest) -> RunResult<u32> {
+        Ok(self.send(who, request)?.missing_in_file)
     }
 
     /// Uploads every chunk of every file.
@@ -65,12 +63,7 @@ impl Class {
         upload.upload_id
     }
 
-    pub(crate) fn pledge(
-        &mut self,
-        who: &str,
-        assignment: &str,
-        files: &[(&str, &[u8])],
-    ) -> Result<v1::Pledge, String> {
+    pub(crate) fn pledge(&mut self, who: &str, assignment: &str, files: &[(&str, &[u8])]) -> RunResult<v1::Pledge> {
         let files = files.iter().map(|(name, data)| declare(name, data)).collect();
         self.pledge_declared(who, assignment, files)
     }
@@ -80,15 +73,8 @@ impl Class {
         who: &str,
         assignment: &str,
         files: Vec<FileDeclaration>,
-    ) -> Result<v1::Pledge, String> {
-        let request = v1::PledgeRequest {
-            course: "cs101".into(),
-            assignment: assignment.into(),
-            files,
-            ..v1::PledgeRequest::default()
-        };
-        let pledged: v1::PledgeResponse = self.world.run(who, Body::Pledge(request))?;
-        Ok(pledged.pledge.unwrap())
+    ) -> RunResult<v1::Pledge> {
+        Ok(self.send(who, v1::PledgeRequest { files, ..on(assignment) })?.pledge.unwrap())
     }
 
     /// Pledges and uploads a file without submitting it. Returns the pledge id.
@@ -106,7 +92,7 @@ impl Class {
         assignment: &str,
         text: &str,
         pledge_id: &str,
-    ) -> Result<v1::SubmitResponse, String> {
+    ) -> RunResult<v1::SubmitResponse> {
         self.world.run(who, submit_body(assignment, text, pledge_id))
     }
 
@@ -116,7 +102,7 @@ impl Class {
         who: &str,
         assignment: &str,
         files: &[(&str, &[u8])],
-    ) -> Result<v1::SubmitResponse, String> {
+    ) -> RunResult<v1::SubmitResponse> {
         let pledge = self.pledge(who, assignment, files)?;
         self.send_chunks(who, pledge.upload.as_ref().unwrap(), files);
         self.submit(who, assignment, "", &pledge.pledge_id)
@@ -126,7 +112,7 @@ impl Class {
     pub(crate) fn advance(&mut self, milliseconds: i64) {
         self.world.now_ms += milliseconds;
         loop {
-            self.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+            self.send("", Advance::default()).unwrap();
             let next = crate::jobs::next_due(&self.world.store).unwrap();
             if next.is_none_or(|due| due > self.world.now_ms) {
                 break;
@@ -137,7 +123,7 @@ impl Class {
     /// Simulates a new leader taking over after the cluster had no leader for `milliseconds`.
     pub(crate) fn end_outage(&mut self, milliseconds: i64) {
         let leaderless_since_ms = Some(self.world.now_ms - milliseconds);
-        self.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms })).unwrap();
+        self.send("", Advance { leaderless_since_ms }).unwrap();
     }
 
     pub(crate) fn change_course(&mut self, change: impl FnOnce(&mut CourseRecord)) {
@@ -149,11 +135,5 @@ impl Class {
 }
 
 pub(crate) fn submit_body(assignment: &str, text: &str, pledge_id: &str) -> Body {
-    Body::Submit(v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        text: text.into(),
-        pledge_id: pledge_id.into(),
-        comment: String::new(),
-    })
+    Body::Submit(v1::SubmitRequest { text: text.into(), pledge_id: pledge_id.into(), ..on(assignment) })
 }

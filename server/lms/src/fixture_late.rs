@@ -4,9 +4,8 @@ use lectern_grading::late_rule::LATE_DAYS;
 use lectern_grading::late_text;
 use lectern_proto::v1;
 
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult};
 use crate::records::policy;
-use crate::requests::coursework::assignments;
 
 /// Returns a late rule that spends late days, with `options` applied to it.
 pub(crate) fn rule(options: &[(&str, &str)]) -> v1::LateRule {
@@ -22,19 +21,18 @@ impl Class {
     pub(crate) fn change_policy(
         &mut self,
         change: impl FnOnce(&mut v1::GradingPolicy),
-    ) -> Result<v1::GradingPolicy, String> {
+    ) -> RunResult<v1::GradingPolicy> {
         let mut policy = policy::read(&self.world.store, &self.course_id).unwrap().policy.unwrap_or_default();
         change(&mut policy);
         self.set_policy(policy).map(|response| response.policy.unwrap())
     }
 
-    pub(crate) fn set_allowance(&mut self, name: &str, units: u32) -> Result<v1::GradingPolicy, String> {
+    pub(crate) fn set_allowance(&mut self, name: &str, units: u32) -> RunResult<v1::GradingPolicy> {
         self.change_policy(|policy| policy.allowances.push(v1::Allowance { name: name.into(), units }))
     }
 
     /// Returns an assignment as a user sees it.
     pub(crate) fn seen_by(&self, who: &str, slug: &str) -> v1::Assignment {
-        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: slug.into() };
-        self.world.query(who, |view| assignments::get_assignment(view, &request)).unwrap().assignment.unwrap()
+        self.view_of(who).assignment(slug).unwrap()
     }
 }

@@ -1,18 +1,16 @@
 //! Test helpers that build a course's groups and assignments with real commands.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
 
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101, on};
 use crate::store::lookup;
 
 impl Class {
     pub(crate) fn create_group(&mut self, slug: &str, weight: u32) {
         let settings =
             Some(v1::AssignmentGroupSettings { name: slug.into(), weight: weight * 100, ..Default::default() });
-        let request = v1::CreateAssignmentGroupRequest { course: "cs101".into(), slug: slug.into(), settings };
-        self.world.run::<()>("ines", Body::CreateAssignmentGroup(request)).unwrap();
+        self.send("ines", v1::CreateAssignmentGroupRequest { slug: slug.into(), settings, ..cs101() }).unwrap();
     }
 
     /// Creates a published assignment on paper, worth 100 points, whose grades are posted at once.
@@ -21,7 +19,7 @@ impl Class {
         who: &str,
         slug: &str,
         change: impl FnOnce(&mut AssignmentSettings),
-    ) -> Result<(), String> {
+    ) -> RunResult<()> {
         let mut settings = AssignmentSettings {
             title: slug.into(),
             points_possible: 100 * POINT,
@@ -30,13 +28,7 @@ impl Class {
             ..AssignmentSettings::default()
         };
         change(&mut settings);
-        let request = v1::CreateAssignmentRequest {
-            course: "cs101".into(),
-            slug: slug.into(),
-            settings: Some(settings),
-            ..Default::default()
-        };
-        self.world.run(who, Body::CreateAssignment(request))
+        self.by(who).create_assignment(slug, settings).map(drop)
     }
 
     pub(crate) fn edit_work(
@@ -44,34 +36,19 @@ impl Class {
         who: &str,
         slug: &str,
         change: impl FnOnce(&mut AssignmentSettings),
-    ) -> Result<(), String> {
+    ) -> RunResult<()> {
         let mut record = lookup::assignment(&self.world.store, &self.course_id, slug).unwrap().unwrap();
         change(record.settings.as_mut().unwrap());
-        let request = v1::UpdateAssignmentRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
-            settings: record.settings,
-            revision: record.revision,
-            ..Default::default()
-        };
-        self.world.run(who, Body::UpdateAssignment(request))
+        self.send(who, v1::UpdateAssignmentRequest { settings: record.settings, revision: record.revision, ..on(slug) })
+            .map(drop)
     }
 
-    pub(crate) fn delete_work(&mut self, who: &str, slug: &str) -> Result<(), String> {
-        let request =
-            v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: slug.into(), ..Default::default() };
-        self.world.run(who, Body::DeleteAssignment(request))
+    pub(crate) fn delete_work(&mut self, who: &str, slug: &str) -> RunResult<()> {
+        self.send(who, v1::DeleteAssignmentRequest { ..on(slug) }).map(drop)
     }
 
     /// As the instructor, gives a first score to a student who has submitted nothing.
     pub(crate) fn give_points(&mut self, slug: &str, user: &str, points: i64) {
-        let request = v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
-            user: user.into(),
-            score: points * POINT,
-            ..Default::default()
-        };
-        self.world.run::<()>("ines", Body::SetGrade(request)).unwrap();
+        self.by("ines").grade(slug, user, points).unwrap();
     }
 }

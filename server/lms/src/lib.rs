@@ -55,6 +55,10 @@ mod fixture_files;
 mod fixture_late;
 #[cfg(test)]
 mod fixture_outline;
+#[cfg(test)]
+mod fixture_send;
+#[cfg(test)]
+mod fixture_verbs;
 pub mod handlers;
 pub mod jobs;
 mod records;

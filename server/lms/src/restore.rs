@@ -92,9 +92,8 @@ pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> 
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
     use lectern_proto::internal::v1::{ClusterRecord, IssueToken};
-    use lectern_proto::v1::{AccountRights, SignInResponse};
+    use lectern_proto::v1::AccountRights;
 
     use super::*;
     use crate::store::levels;
@@ -129,14 +128,14 @@ mod tests {
     fn restoring_replaces_cluster_id_and_revokes_tokens() {
         let mut world = World::new();
         let root = world.person("root", AccountRights { admin: true, ..AccountRights::default() });
-        let body = Body::IssueToken(IssueToken {
+        let body = IssueToken {
             user_id: root,
             password_version: 1,
             new_token_id: vec![7; 32],
             name: String::new(),
             lifetime_ms: 60_000,
-        });
-        world.run::<SignInResponse>("", body).unwrap();
+        };
+        world.send("", body).unwrap();
         let (tables, users) = ([Table::Tokens, Table::TokensByUser, Table::Schedule], world.store.len(Table::Users));
         assert_eq!(tables.map(|table| world.store.len(table)), [2, 2, 1]);
         let id = world.id();

@@ -57,15 +57,13 @@ impl Actor {
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
     use lectern_proto::v1::{
-        AccountRights, CreateMaterialRequest, CreateMaterialResponse, CreateThreadRequest, CreateThreadResponse,
-        EnrollmentType, GetCourseRequest, GetThreadRequest, ListMasteryRequest, ListMaterialsRequest,
-        ListTutorsRequest, ReadPagesRequest,
+        AccountRights, CreateMaterialRequest, CreateThreadRequest, EnrollmentType, GetCourseRequest, GetThreadRequest,
+        ListMasteryRequest, ListMaterialsRequest, ListTutorsRequest, ReadPagesRequest,
     };
 
     use crate::access::context::View;
-    use crate::fixture::{Class, HOUR_MS};
+    use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
     use crate::requests::admin::tutors;
     use crate::requests::course::{courses, materials};
     use crate::requests::messages::threads;
@@ -78,7 +76,7 @@ mod tests {
         who: &str,
         request: &ListTutorsRequest,
         query: impl FnOnce(&View<'_>) -> crate::Result<T>,
-    ) -> Result<T, String> {
+    ) -> RunResult<T> {
         let delegation =
             class.world.query(who, |view| tutors::delegation(view, request))?.expect("the request yields a delegation");
         class.world.query(who, |view| query(&View { actor: &view.actor.clone().with_delegation(delegation), ..*view }))
@@ -87,14 +85,13 @@ mod tests {
     fn add_material(class: &mut Class, slug: &str) {
         let upload_id = class.upload("ines", &[(&format!("{slug}.md"), b"content")]);
         let request = CreateMaterialRequest {
-            course: "cs101".into(),
             slug: slug.into(),
             title: slug.into(),
             upload_id,
             release_at_ms: Some(class.world.now_ms + HOUR_MS),
-            ..CreateMaterialRequest::default()
+            ..cs101()
         };
-        class.world.run::<CreateMaterialResponse>("ines", Body::CreateMaterial(request)).unwrap();
+        class.send("ines", request).unwrap();
     }
 
     #[test]
@@ -105,10 +102,9 @@ mod tests {
         let ines = class.world.query("ines", |view| Ok(view.actor.user_id().to_owned())).unwrap();
         let hist1 = class.other_course_id.clone();
         class.world.enroll(&hist1, &ines, EnrollmentType::Instructor);
-        let request =
-            ListTutorsRequest { course: "cs101".into(), material: "notes".into(), ..ListTutorsRequest::default() };
+        let request = ListTutorsRequest { material: "notes".into(), ..cs101() };
         let read = |material: &str| {
-            let pages = ReadPagesRequest { course: "cs101".into(), material: material.into(), ..Default::default() };
+            let pages = ReadPagesRequest { material: material.into(), ..cs101() };
             query_as_tutor(&class, "ines", &request, |view| materials::material_file(view, &pages))
                 .map(|(_, file)| file.name)
         };
@@ -131,31 +127,24 @@ mod tests {
         add_material(&mut class, "solutions");
         // Create an administrator who is also enrolled as a student.
         let admin = class.world.person("dean", AccountRights { admin: true, ..AccountRights::default() });
-        let (cs101, hist1) = (class.course_id.clone(), class.other_course_id.clone());
-        class.world.enroll(&cs101, &admin, EnrollmentType::Student);
-        class.world.enroll(&hist1, &admin, EnrollmentType::Student);
+        class.world.enroll(&class.course_id, &admin, EnrollmentType::Student);
+        class.world.enroll(&class.other_course_id, &admin, EnrollmentType::Student);
         for title in ["a question", "another one"] {
-            let thread = CreateThreadRequest {
-                course: "cs101".into(),
-                title: title.into(),
-                body: title.into(),
-                ..CreateThreadRequest::default()
-            };
-            class.world.run::<CreateThreadResponse>("dean", Body::CreateThread(thread)).unwrap();
+            class.send("dean", CreateThreadRequest { title: title.into(), body: title.into(), ..cs101() }).unwrap();
         }
-        let request = ListTutorsRequest { course: "cs101".into(), number: 2, ..ListTutorsRequest::default() };
+        let request = ListTutorsRequest { number: 2, ..cs101() };
         let read = |number| {
-            let thread = GetThreadRequest { course: "cs101".into(), number, ..GetThreadRequest::default() };
+            let thread = GetThreadRequest { number, ..cs101() };
             query_as_tutor(&class, "dean", &request, |view| threads::get_thread(view, &thread)).map(|_| ())
         };
         assert_eq!((read(2), read(1)), (Ok(()), Err("NOT_FOUND".into())));
         let listed = |view: &View<'_>| -> crate::Result<usize> {
-            let all = ListMaterialsRequest { course: "cs101".into(), ..ListMaterialsRequest::default() };
+            let all = ListMaterialsRequest { ..cs101() };
             Ok(materials::list_materials(view, &all)?.materials.len())
         };
         assert_eq!(class.world.query("dean", listed), Ok(1));
         assert_eq!(query_as_tutor(&class, "dean", &request, listed), Ok(0), "admin rights are not delegated");
-        let elsewhere = ListMasteryRequest { course: "hist1".into(), ..ListMasteryRequest::default() };
+        let elsewhere = ListMasteryRequest { course: "hist1".into(), ..Default::default() };
         let mastery = query_as_tutor(&class, "dean", &request, |view| quizzes::list_mastery(view, &elsewhere));
         assert_eq!(mastery.unwrap_err(), "NOT_FOUND");
         let staff_delegation = class.world.query("ines", |view| tutors::delegation(view, &request));

@@ -75,13 +75,10 @@ pub(crate) fn of_course(
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
     use lectern_proto::v1::{self, EnrollmentState};
 
     use crate::access::enrollment;
-    use crate::fixture::Class;
-    use crate::requests::course::home;
-    use crate::requests::coursework::{assignments, attempts};
+    use crate::fixture::{Class, RunResult, cs101, on};
     use crate::store::phrases;
 
     fn page(
@@ -90,15 +87,14 @@ mod tests {
         assignment: &str,
         page_size: u32,
         page_token: &str,
-    ) -> std::result::Result<(Vec<String>, String), String> {
+    ) -> RunResult<(Vec<String>, String)> {
         let request = v1::ListSubmissionsRequest {
-            course: "cs101".into(),
-            assignment: assignment.into(),
             needs_grading: true,
             page_size,
             page_token: page_token.into(),
+            ..on(assignment)
         };
-        let page = class.world.query(who, |view| attempts::list_submissions(view, &request))?;
+        let page = class.ask(who, &request)?;
         let named = page.submissions.into_iter().map(|row| {
             assert_eq!(row.assignment_title, format!("Title of {}", row.assignment_slug));
             format!("{} {}", row.assignment_slug, row.submitter.unwrap().username)
@@ -140,10 +136,9 @@ mod tests {
     /// Returns the grading queue for `hw1` and two counts of its entries: one from the assignment and one from the home
     /// page.
     fn queue_and_counts(class: &Class) -> (String, u32, u32) {
-        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-        let hw1 = class.world.query("ines", |view| assignments::get_assignment(view, &request)).unwrap();
-        let home = class.world.query("ines", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
-        let counted = hw1.assignment.unwrap().counts.unwrap().needs_grading;
+        let hw1 = class.view_of("ines").assignment("hw1").unwrap();
+        let home = class.view_of("ines").home().unwrap();
+        let counted = hw1.counts.unwrap().needs_grading;
         (page(class, "ines", "hw1", 0, "").unwrap().0.join(", "), counted, home.courses[0].needs_grading)
     }
 
@@ -167,12 +162,10 @@ mod tests {
             if by_import {
                 let status = phrases::render(&enrollment::enrollment_state_label(state));
                 let enrollments_csv = format!("user_id,role,status\nbob,student,{status}\n").into_bytes();
-                let request = v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv, ..Default::default() };
-                class.world.run::<v1::ImportRosterResponse>("ines", Body::ImportRoster(request)).unwrap();
+                class.send("ines", v1::ImportRosterRequest { enrollments_csv, ..cs101() }).unwrap();
             } else {
-                let (course, user, state) = ("cs101".into(), "bob".into(), Some(state.into()));
-                let request = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
-                class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+                let (user, state) = ("bob".into(), Some(state.into()));
+                class.send("ines", v1::UpdateEnrollmentRequest { user, state, ..cs101() }).unwrap();
             }
             let (queue, counted, at_home) = queue_and_counts(&class);
             assert_eq!((&*queue, counted, at_home), expected, "{state:?}");
@@ -183,15 +176,11 @@ mod tests {
     fn queue_keeps_work_of_completed_students_but_not_of_inactive_ones() {
         let mut class = class();
         for (who, state) in [("ada", EnrollmentState::Completed), ("bob", EnrollmentState::Inactive)] {
-            let (course, user, state) = ("cs101".into(), who.into(), Some(state.into()));
-            let update = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
-            class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(update)).unwrap();
+            let (user, state) = (who.into(), Some(state.into()));
+            class.send("ines", v1::UpdateEnrollmentRequest { user, state, ..cs101() }).unwrap();
         }
         assert_eq!(page(&class, "tom", "", 0, "").unwrap().0, ["hw1 ada", "hw4 ada"]);
-        let home = class
-            .world
-            .query("tom", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {}))
-            .unwrap();
+        let home = class.view_of("tom").home().unwrap();
         assert_eq!(home.courses[0].needs_grading, 2);
     }
 

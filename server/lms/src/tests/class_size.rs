@@ -4,7 +4,7 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{self, AccountRights, EnrollmentType, SubmissionType};
+use lectern_proto::v1::{self, EnrollmentType, SubmissionType};
 
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::{declare, submit_body};
@@ -43,8 +43,7 @@ fn class_of(students: usize) -> Class {
     class.world.run::<()>("ines", notes).unwrap();
     for number in 0..students {
         let name = format!("s{number}");
-        let user_id = class.world.person(&name, AccountRights::default());
-        class.world.enroll(&class.course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&name);
         class.submit(&name, "hw1", "my work", "").unwrap();
         class.world.run::<()>(&name, command!(MarkOpened, MarkOpenedRequest { material: "notes" })).unwrap();
         let grade =
@@ -80,7 +79,7 @@ impl Meter {
         self.refused.extend(world.run::<()>(who, body).err().map(|reason| format!("{name}: {reason}")));
         let mut rows = world.store.probe.take_rows();
         while jobs::next_due(&world.store).unwrap().is_some_and(|due_ms| due_ms <= world.now_ms) {
-            world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+            world.send("", Advance::default()).unwrap();
             rows = rows.max(world.store.probe.take_rows());
         }
         self.rows.push((name, rows));

@@ -1,12 +1,9 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AccountRights};
 
 use super::*;
 use crate::access::watch;
-use crate::fixture::Class;
+use crate::fixture::{Class, on};
 use crate::records::anonymous;
-use crate::requests::course::home;
-use crate::requests::messages::{notifications, threads};
 
 /// Returns a class with Ada in section A and Bob in section B. The TA, Tom, can only see section A.
 fn class() -> Class {
@@ -21,29 +18,20 @@ fn class() -> Class {
 /// Opens a thread like the `similar case` command does, and returns the thread's number.
 fn open(class: &mut Class, author: &str, students: &str) -> u64 {
     let request = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         title: format!("Similar passages: {students}"),
         body: "The same typo.".into(),
         visibility: ThreadVisibility::Private.into(),
-        ..Default::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::CreateThreadResponse>(author, Body::CreateThread(request)).unwrap().thread.unwrap().number
+    class.send(author, request).unwrap().thread.unwrap().number
 }
 
 /// Returns true if a user can read the thread. Checks that the thread list agrees.
 fn reads(class: &Class, user: &str, number: u64) -> bool {
-    let get = v1::GetThreadRequest { course: "cs101".into(), number, ..Default::default() };
-    let list = v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() };
-    let is_shown = class.world.query(user, |view| threads::get_thread(view, &get)).is_ok();
-    let listed = class.world.query(user, |view| threads::list_threads(view, &list)).unwrap().threads;
+    let is_shown = class.view_of(user).thread(number).is_ok();
+    let listed = class.view_of(user).threads().unwrap();
     assert_eq!(listed.iter().any(|thread| thread.number == number), is_shown);
     is_shown
-}
-
-fn reply(class: &mut Class, user: &str, number: u64) -> Result<v1::ReplyThreadResponse, String> {
-    let request = v1::ReplyThreadRequest { course: "cs101".into(), number, body: "I agree.".into() };
-    class.world.run(user, Body::ReplyThread(request))
 }
 
 fn user_id(class: &Class, user: &str) -> String {
@@ -57,7 +45,7 @@ fn reading_a_case_requires_access_to_both_students() {
         let case = open(&mut class, "ines", students);
         let readers = ["ines", "root", "tom", "ada", "bob"].map(|user| reads(&class, user, case));
         assert_eq!(readers, [true, true, false, false, false], "{students}");
-        assert_eq!(reply(&mut class, "tom", case).unwrap_err(), "NOT_FOUND");
+        assert_eq!(class.by("tom").reply(case, "I agree.").unwrap_err(), "NOT_FOUND");
     }
 }
 
@@ -67,13 +55,12 @@ fn case_leaves_no_trace_for_staff_without_access() {
     open(&mut class, "ines", "ada and bob");
     let event = class.world.events.iter().find(|event| event.kind == v1::EventKind::Thread).unwrap().clone();
     let traces = |class: &Class| {
-        let home = class.world.query("tom", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
-        let request = v1::ListNotificationsRequest::default();
-        let listed = class.world.query("tom", |view| notifications::list_notifications(view, &request)).unwrap();
+        let home = class.view_of("tom").home().unwrap();
+        let listed = class.view_of("tom").notifications().unwrap();
         [
             home.courses[0].open_threads > 0,
             home.unread.iter().any(|item| item.thread_number > 0),
-            listed.notifications.iter().any(|item| item.thread_number > 0),
+            listed.iter().any(|item| item.thread_number > 0),
             watch::may_see(&class.world.store, &user_id(class, "tom"), false, &event).unwrap(),
         ]
     };
@@ -100,7 +87,7 @@ fn existing_case_is_restricted_after_upgrade() {
     let mut class = class();
     class.world.set_feature_level(9);
     let case = open(&mut class, "ines", "ada and bob");
-    reply(&mut class, "tom", case).expect("release 0.2.0 accepts the reply");
+    class.by("tom").reply(case, "I agree.").expect("release 0.2.0 accepts the reply");
     class.world.raise_feature_level(levels::PRIVATE_CASES);
     assert!(!reads(&class, "tom", case));
 }
@@ -158,9 +145,7 @@ fn data_export_omits_case_after_author_loses_access() {
     open(&mut class, "tom", "ada and bob");
     let request = v1::ListOwnRecordsRequest { page_token: crate::to_hex(&class.course_id) };
     let exported = |class: &Class| {
-        let page =
-            class.world.query("tom", |view| crate::requests::admin::own_records::list_own_records(view, &request));
-        let text = format!("{:?}", page.unwrap());
+        let text = format!("{:?}", class.ask("tom", &request).unwrap());
         ["ada and bob", "The same typo."].map(|part| text.contains(part))
     };
     assert_eq!(exported(&class), [true; 2]);

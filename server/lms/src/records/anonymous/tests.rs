@@ -2,10 +2,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1};
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::coursework::attempts;
-use crate::requests::grading::audit;
-use crate::requests::results::gradebook;
+use crate::fixture::{Class, RunResult, on};
 
 const SLUG: &str = "blind";
 
@@ -28,73 +25,32 @@ fn settings() -> AssignmentSettings {
     }
 }
 
-fn create(class: &mut Class, settings: AssignmentSettings) -> std::result::Result<v1::Assignment, String> {
-    let request = v1::CreateAssignmentRequest {
-        course: "cs101".into(),
-        slug: SLUG.into(),
-        settings: Some(settings),
-        ..Default::default()
-    };
-    let made: v1::CreateAssignmentResponse = class.world.run("ines", Body::CreateAssignment(request))?;
-    Ok(made.assignment.unwrap())
+fn create(class: &mut Class, settings: AssignmentSettings) -> RunResult<v1::Assignment> {
+    Ok(class.by("ines").create_assignment(SLUG, settings)?.assignment.unwrap())
 }
 
-fn update(class: &mut Class, who: &str, settings: AssignmentSettings) -> std::result::Result<v1::Assignment, String> {
-    let get = v1::GetAssignmentRequest { course: "cs101".into(), assignment: SLUG.into() };
-    let before =
-        class.world.query("ines", |view| crate::requests::coursework::assignments::get_assignment(view, &get)).unwrap();
-    let request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: SLUG.into(),
-        settings: Some(settings),
-        revision: before.assignment.unwrap().revision,
-        ..Default::default()
-    };
-    let made: v1::UpdateAssignmentResponse = class.world.run(who, Body::UpdateAssignment(request))?;
-    Ok(made.assignment.unwrap())
+fn update(class: &mut Class, who: &str, settings: AssignmentSettings) -> RunResult<v1::Assignment> {
+    Ok(class.by(who).update_assignment(SLUG, |current| *current = settings)?.assignment.unwrap())
 }
 
 fn submit(class: &mut Class, who: &str) {
-    let (course, assignment) = ("cs101".into(), SLUG.into());
-    let request = v1::SubmitRequest { course, assignment, text: format!("work of {who}"), ..Default::default() };
-    class.world.run::<v1::SubmitResponse>(who, Body::Submit(request)).unwrap();
+    class.by(who).submit(SLUG, &format!("work of {who}")).unwrap();
 }
 
 fn list_submissions(class: &Class, who: &str) -> Vec<v1::SubmissionSummary> {
-    let request = v1::ListSubmissionsRequest { course: "cs101".into(), assignment: SLUG.into(), ..Default::default() };
-    class.world.query(who, |view| attempts::list_submissions(view, &request)).unwrap().submissions
+    class.view_of(who).submissions(SLUG).unwrap()
 }
 
-fn get_submission(class: &Class, who: &str, user: &str) -> std::result::Result<v1::Submission, String> {
-    let request = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: SLUG.into(),
-        user: user.into(),
-        ..Default::default()
-    };
-    class.world.query(who, |view| attempts::get_submission(view, &request)).map(|it| it.submission.unwrap())
+fn get_submission(class: &Class, who: &str, user: &str) -> RunResult<v1::Submission> {
+    class.view_of(who).submission_of(SLUG, user).map(|it| it.submission.unwrap())
 }
 
-fn grade(class: &mut Class, user: &str, score: i64) -> std::result::Result<v1::Grade, String> {
-    let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: SLUG.into(),
-        user: user.into(),
-        score: score * POINT,
-        attempt: 1,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).map(|made| made.grade.unwrap())
+fn grade(class: &mut Class, user: &str, score: i64) -> RunResult<v1::Grade> {
+    class.by("tom").grade_attempt(SLUG, user, 1, score).map(|made| made.grade.unwrap())
 }
 
-fn post(class: &mut Class, users: &[&str]) -> std::result::Result<u32, String> {
-    let request = v1::PostGradesRequest {
-        course: "cs101".into(),
-        assignment: SLUG.into(),
-        users: users.iter().map(ToString::to_string).collect(),
-        hide: false,
-    };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).map(|made| made.changed)
+fn post(class: &mut Class, users: &[&str]) -> RunResult<u32> {
+    class.by("ines").post_grades_of(SLUG, users).map(|made| made.changed)
 }
 
 fn number_of(class: &Class, who: &str) -> String {
@@ -143,20 +99,8 @@ fn refusal_does_not_identify_departed_student() {
     let mut class = class();
     submit(&mut class, "ada");
     let ada = number_of(&class, "ada");
-    let leave = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: "ada".into(),
-        state: Some(v1::EnrollmentState::Inactive.into()),
-        ..Default::default()
-    };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
-    let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: SLUG.into(),
-        user: ada.clone(),
-        attempt: 1,
-        ..Default::default()
-    };
+    class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Inactive).unwrap();
+    let grade = v1::SetGradeRequest { user: ada.clone(), attempt: 1, ..on(SLUG) };
     let refused = class.world.expect_refusal("tom", Body::SetGrade(grade)).message;
     assert!(refused.contains(&ada) && !refused.contains(&class.ada), "{refused}");
 }
@@ -174,9 +118,7 @@ fn numbers_are_stable_and_determine_list_order() {
     let mut class = class();
     for at in 0..12 {
         let who = format!("s{at}");
-        let user_id = class.world.person(&who, v1::AccountRights::default());
-        let course_id = class.course_id.clone();
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&who);
         submit(&mut class, &who);
     }
     let before = number_of(&class, "s3");
@@ -189,14 +131,9 @@ fn numbers_are_stable_and_determine_list_order() {
     for (assignment, needs_grading) in [(SLUG, false), (SLUG, true), ("", true)] {
         let (mut token, mut paged) = (String::new(), Vec::new());
         loop {
-            let request = v1::ListSubmissionsRequest {
-                course: "cs101".into(),
-                assignment: assignment.into(),
-                needs_grading,
-                page_size: 5,
-                page_token: token,
-            };
-            let page = class.world.query("tom", |view| attempts::list_submissions(view, &request)).unwrap();
+            let request =
+                v1::ListSubmissionsRequest { needs_grading, page_size: 5, page_token: token, ..on(assignment) };
+            let page = class.ask("tom", &request).unwrap();
             paged.extend(page.submissions);
             token = page.next_page_token;
             if token.is_empty() {
@@ -211,8 +148,7 @@ fn numbers_are_stable_and_determine_list_order() {
 fn gradebook_hides_anonymous_scores() {
     let mut class = class();
     submit(&mut class, "ada");
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    let book = |class: &Class| class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    let book = |class: &Class| class.view_of("ines").gradebook().unwrap();
     let before = book(&class);
     let ada = number_of(&class, "ada");
     grade(&mut class, &ada, 9).unwrap();
@@ -231,10 +167,8 @@ fn statistics_do_not_leak_score_of_excused_student() {
         let number = number_of(&class, who);
         grade(&mut class, &number, score).unwrap();
     }
-    let request = v1::GetStatisticsRequest { course: "cs101".into(), assignment: SLUG.into() };
-    let statistics = |class: &Class| {
-        class.world.query("ines", |view| crate::requests::results::statistics::get_statistics(view, &request)).unwrap()
-    };
+    let request = v1::GetStatisticsRequest { ..on(SLUG) };
+    let statistics = |class: &Class| class.ask("ines", &request).unwrap();
     let before = statistics(&class);
     assert_eq!(before.count, 2);
     class.set_override(SLUG, "ada", v1::OverrideSettings { excused: true, ..Default::default() });
@@ -248,13 +182,8 @@ fn student_is_named_in_audit_log_only_after_posting() {
     let mut class = class();
     submit(&mut class, "ada");
     submit(&mut class, "ada");
-    let choose =
-        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1, ..Default::default() };
-    class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
-    let audit_log = |class: &Class| {
-        let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-        class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries
-    };
+    class.by("ada").choose_attempt(SLUG, 1).unwrap();
+    let audit_log = |class: &Class| class.view_of("ines").audit().unwrap();
     let entry = audit_log(&class).remove(0);
     let ada = class.world.query("tom", |view| {
         let assignment = lookup::assignment(view.store, &class.course_id, SLUG)?.unwrap();
@@ -276,11 +205,8 @@ fn audit_log_hides_who_chose_team_attempt() {
     create(&mut class, AssignmentSettings { team_set: "labs".into(), ..settings() }).unwrap();
     submit(&mut class, "ada");
     submit(&mut class, "ada");
-    let choose =
-        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1, ..Default::default() };
-    class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
-    let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-    let mut audit_log = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    class.by("ada").choose_attempt(SLUG, 1).unwrap();
+    let mut audit_log = class.view_of("ines").audit().unwrap();
     audit_log.retain(|entry| entry.action == "submission.choose");
     let actors: Vec<Option<PersonRef>> = audit_log.into_iter().map(|entry| entry.actor).collect();
     assert_eq!(actors, [None, None]);
@@ -313,9 +239,7 @@ fn changing_anonymous_grading_is_restricted() {
     post(&mut class, &[]).unwrap();
     update(&mut class, "ines", open).unwrap();
     assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE", "the names were already revealed");
-    let hide =
-        v1::PostGradesRequest { course: "cs101".into(), assignment: SLUG.into(), hide: true, ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(hide)).unwrap();
+    class.by("ines").hide_grades(SLUG).unwrap();
     assert_eq!(
         update(&mut class, "ines", settings()).unwrap_err(),
         "WRONG_STATE",
@@ -346,13 +270,11 @@ fn cannot_enable_anonymity_while_graders_are_assigned() {
     create(&mut class, AssignmentSettings { anonymous_grading: false, ..settings() }).unwrap();
     let assign = |class: &mut Class, graders: &[&str]| {
         let request = v1::AssignGradersRequest {
-            course: "cs101".into(),
-            assignment: SLUG.into(),
             graders: graders.iter().map(ToString::to_string).collect(),
             anew: true,
-            ..Default::default()
+            ..on(SLUG)
         };
-        class.world.run::<v1::AssignGradersResponse>("ines", Body::AssignGraders(request)).unwrap();
+        class.send("ines", request).unwrap();
     };
     assign(&mut class, &["tom"]);
     assert_eq!(update(&mut class, "ines", settings()).unwrap_err(), "WRONG_STATE");
@@ -405,15 +327,7 @@ fn redacts_former_teammates_from_file_names() {
     class.team_up();
     create(&mut class, AssignmentSettings { team_set: "labs".into(), ..settings() }).unwrap();
     class.submit_files("ada", SLUG, &[("ada_and_bob.txt", b"ours")]).unwrap();
-    let alone = v1::SetTeamRequest {
-        course: "cs101".into(),
-        team_set: "labs".into(),
-        team: "Alpha".into(),
-        members: vec!["ada".into()],
-        base_revision: None,
-        lower: false,
-    };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(alone)).unwrap();
+    class.by("ines").set_team("labs", "Alpha", &["ada"]).unwrap();
     let rows = list_submissions(&class, "tom");
     assert_eq!(rows.len(), 2);
     for row in rows {

@@ -1,37 +1,24 @@
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckerSettings, ChosenBy, OverriddenDate, OverrideSettings, TestVisibility};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
-use crate::requests::coursework::{assignments, attempts};
 
 /// Chooses an attempt of `hw1` as `who`. If `who` is staff, `user` is the student to choose for.
-fn choose(class: &mut Class, who: &str, user: &str, attempt: u32) -> Result<Counted, String> {
-    let (course, assignment) = ("cs101".into(), "hw1".into());
-    let request = v1::ChooseAttemptRequest { course, assignment, attempt, user: user.into(), reason: String::new() };
-    let response: v1::ChooseAttemptResponse = class.world.run(who, Body::ChooseAttempt(request))?;
+fn choose(class: &mut Class, who: &str, user: &str, attempt: u32) -> RunResult<Counted> {
+    let response = class.send(who, v1::ChooseAttemptRequest { attempt, user: user.into(), ..on("hw1") })?;
     class.advance(0);
     Ok(response.counted.unwrap())
 }
 
 fn counted(class: &Class, who: &str) -> Counted {
-    let request = v1::ListAttemptsRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.query(who, |view| attempts::list_attempts(view, &request)).unwrap().counted.unwrap()
+    class.view_of(who).attempts("hw1").unwrap().counted.unwrap()
 }
 
 fn post(class: &mut Class, users: &[&str], hide: bool) {
     let users = users.iter().map(|&user| user.to_owned()).collect();
-    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), users, hide };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    class.send("ines", v1::PostGradesRequest { users, hide, ..on("hw1") }).unwrap();
     class.advance(1);
-}
-
-fn grade(class: &mut Class, user: &str, attempt: u32) {
-    let (course, assignment, user) = ("cs101".into(), "hw1".into(), user.into());
-    let request = v1::SetGradeRequest { course, assignment, user, attempt, score: 4 * POINT, ..Default::default() };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
 }
 
 fn close_in(class: &mut Class, ms: i64) {
@@ -117,9 +104,8 @@ fn attempt_choice_stays_unlocked_at_feature_level_9() {
 fn resubmitting_does_not_change_posted_checker_grade() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);
-    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    let shown = checked.class.world.query("ada", |view| assignments::get_assignment(view, &request)).unwrap();
-    assert!(shown.assignment.unwrap().mine.unwrap().resubmission_needs_staff);
+    let shown = checked.class.view_of("ada").assignment("hw1").unwrap();
+    assert!(shown.mine.unwrap().resubmission_needs_staff);
     assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
     assert_eq!(resubmit(&mut checked, "9"), Some((4, 2)));
     assert_eq!(counted(&checked.class, "ada").chosen_by(), ChosenBy::Posting);
@@ -194,7 +180,7 @@ fn resubmitting_earlier_files_after_posting_does_not_count() {
     };
     submit(&mut class, "a.py", b"first");
     submit(&mut class, "a.py", b"second");
-    grade(&mut class, "ada", 2);
+    class.by("ines").grade_attempt("hw1", "ada", 2, 4).unwrap();
     post(&mut class, &[], false);
     assert_eq!(submit(&mut class, "b.py", b"first"), 2);
     assert_eq!(submit(&mut class, "a.py", b"third"), 4);
@@ -207,7 +193,7 @@ fn posting_grade_of_one_member_locks_whole_team() {
     class.submit_as_team("hw1");
     class.change_settings("hw1", |settings| settings.post_manually = true);
     class.submit("bob", "hw1", "other words", "").unwrap();
-    grade(&mut class, "ada", 2);
+    class.by("ines").grade_attempt("hw1", "ada", 2, 4).unwrap();
     post(&mut class, &["ada"], false);
     assert_eq!(choose(&mut class, "bob", "", 1).unwrap_err(), "WRONG_STATE");
     class.submit("bob", "hw1", "our words", "").unwrap();
@@ -228,7 +214,6 @@ fn results_stay_hidden_while_upload_is_open() {
     let pledge_id = checked.class.pledge_and_send("ada", "hw1");
     checked.class.advance(HOUR_MS / 2);
     assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 1);
-    let withdraw = Body::WithdrawPledge(v1::WithdrawPledgeRequest { pledge_id });
-    checked.class.world.run::<v1::WithdrawPledgeResponse>("ada", withdraw).unwrap();
+    checked.class.send("ada", v1::WithdrawPledgeRequest { pledge_id }).unwrap();
     assert_eq!(checked.check("ada", "").unwrap().hidden_tests, 0);
 }

@@ -1,14 +1,12 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, GradingPolicy, OverrideSettings};
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::grade;
 use crate::requests::course::{calendar, home};
-use crate::requests::coursework::{assignments, attempts};
+use crate::requests::coursework::assignments;
 use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, notifications};
-use crate::requests::results::gradebook;
 use crate::store::levels;
 
 /// Returns a class with ada in section A and bob in section B. Missing work gets 0. The assignment `lab` is for A.
@@ -24,27 +22,13 @@ fn class() -> (Class, String) {
     (class, id)
 }
 
-fn lab(class: &Class, who: &str) -> Result<v1::Assignment, String> {
-    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "lab".into() };
-    class.world.query(who, |view| assignments::get_assignment(view, &request)).map(|it| it.assignment.unwrap())
-}
-
-fn assign(class: &mut Class, who: &str, sections: &[&str]) -> Result<v1::UpdateAssignmentResponse, String> {
-    let current = lab(class, "ines").unwrap();
+fn assign(class: &mut Class, who: &str, sections: &[&str]) -> RunResult<v1::UpdateAssignmentResponse> {
     let sections = sections.iter().map(|&name| name.to_owned()).collect();
-    let request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "lab".into(),
-        settings: Some(v1::AssignmentSettings { sections, ..current.settings.unwrap() }),
-        revision: current.revision,
-        ..v1::UpdateAssignmentRequest::default()
-    };
-    class.world.run(who, Body::UpdateAssignment(request))
+    class.by(who).update_assignment("lab", |settings| settings.sections = sections)
 }
 
 fn row(class: &Class, username: &str) -> v1::GradebookRow {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    let rows = class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap().rows;
+    let rows = class.view_of("ines").gradebook().unwrap().rows;
     rows.into_iter().find(|row| row.student.as_ref().unwrap().username == username).unwrap()
 }
 
@@ -52,37 +36,28 @@ fn has_grade(class: &Class, id: &str, user_id: &str) -> bool {
     grade::grade(&class.world.store, id, user_id).unwrap().is_some()
 }
 
-fn excuse(class: &mut Class, section: &str) -> Result<v1::SetOverrideResponse, String> {
+fn excuse(class: &mut Class, section: &str) -> RunResult<v1::SetOverrideResponse> {
     let request = v1::SetOverrideRequest {
-        course: "cs101".into(),
-        assignment: "lab".into(),
         section: section.into(),
         settings: Some(OverrideSettings { excused: true, ..OverrideSettings::default() }),
-        ..v1::SetOverrideRequest::default()
+        ..on("lab")
     };
-    class.world.run("ines", Body::SetOverride(request))
+    class.send("ines", request)
 }
 
 /// Returns a student's assignments, grades, calendar, home screen, notifications and announcements as one string.
 fn lists(class: &Class, who: &str) -> String {
-    let course = || "cs101".to_owned();
     let shown = class.world.query(who, |view| {
-        let dates = v1::ListDatesRequest { course: course(), cancelled: true, ..Default::default() };
+        let dates = v1::ListDatesRequest { cancelled: true, ..cs101() };
         Ok(format!(
             "{:?}",
             (
-                assignments::list_assignments(
-                    view,
-                    &v1::ListAssignmentsRequest { course: course(), ..Default::default() }
-                )?,
-                grades::list_my_grades(view, &v1::ListMyGradesRequest { course: course(), ..Default::default() })?,
+                assignments::list_assignments(view, &v1::ListAssignmentsRequest { ..cs101() })?,
+                grades::list_my_grades(view, &v1::ListMyGradesRequest { ..cs101() })?,
                 calendar::list_dates(view, &dates)?,
                 home::get_home(view, &v1::GetHomeRequest {})?,
                 notifications::list_notifications(view, &v1::ListNotificationsRequest::default())?,
-                announcements::list_announcements(
-                    view,
-                    &v1::ListAnnouncementsRequest { course: course(), ..Default::default() }
-                )?,
+                announcements::list_announcements(view, &v1::ListAnnouncementsRequest { ..cs101() })?,
             )
         ))
     });
@@ -92,9 +67,9 @@ fn lists(class: &Class, who: &str) -> String {
 #[test]
 fn other_sections_do_not_see_assignment() {
     let (mut class, _) = class();
-    assert_eq!(lab(&class, "ada").unwrap().settings.unwrap().sections, ["A"]);
+    assert_eq!(class.view_of("ada").assignment("lab").unwrap().settings.unwrap().sections, ["A"]);
     assert!(lists(&class, "ada").contains("Title of lab"));
-    assert_eq!(lab(&class, "bob").unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("bob").assignment("lab").unwrap_err(), "NOT_FOUND");
     assert!(!lists(&class, "bob").contains("Title of lab"));
     assert_eq!(class.submit("bob", "lab", "mine", "").unwrap_err(), "NOT_FOUND");
 }
@@ -102,12 +77,8 @@ fn other_sections_do_not_see_assignment() {
 #[test]
 fn only_assigned_students_are_counted_for_staff() {
     let (class, _) = class();
-    assert_eq!(lab(&class, "ines").unwrap().counts.unwrap().students, 1);
-    let request = v1::ListSubmissionsRequest { course: "cs101".into(), assignment: "lab".into(), ..Default::default() };
-    assert_eq!(
-        class.world.query("ines", |view| attempts::list_submissions(view, &request)).unwrap().submissions.len(),
-        1
-    );
+    assert_eq!(class.view_of("ines").assignment("lab").unwrap().counts.unwrap().students, 1);
+    assert_eq!(class.view_of("ines").submissions("lab").unwrap().len(), 1);
 }
 
 #[test]
@@ -135,7 +106,7 @@ fn student_who_submitted_keeps_assignment_after_changing_section() {
     class.move_to("ada", "B");
     assign(&mut class, "ines", &["B"]).unwrap();
     class.move_to("ada", "A");
-    assert!(lab(&class, "ada").is_ok());
+    assert!(class.view_of("ada").assignment("lab").is_ok());
     assert_eq!(row(&class, "ada").final_possible, 10 * POINT);
 }
 
@@ -144,7 +115,7 @@ fn changing_section_before_due_date_changes_assigned_work() {
     let (mut class, _) = class();
     class.move_to("ada", "B");
     class.move_to("bob", "A");
-    assert!(lab(&class, "ada").is_err() && lab(&class, "bob").is_ok());
+    assert!(class.view_of("ada").assignment("lab").is_err() && class.view_of("bob").assignment("lab").is_ok());
     assert!(lists(&class, "ada").contains("cancelled: true"));
 }
 
@@ -158,7 +129,7 @@ fn changing_section_after_due_date_keeps_assigned_work() {
     class.move_to("bob", "A");
     class.advance(1);
     assert!(has_grade(&class, &id, &class.ada) && !has_grade(&class, &id, &class.bob));
-    assert!(lab(&class, "ada").is_ok() && lab(&class, "bob").is_err());
+    assert!(class.view_of("ada").assignment("lab").is_ok() && class.view_of("bob").assignment("lab").is_err());
 }
 
 #[test]
@@ -177,7 +148,7 @@ fn excusing_a_section_removes_missing_scores() {
     assert!(!has_grade(&class, &id, &class.ada) && has_grade(&class, &id, &class.bob));
     let ada = row(&class, "ada");
     assert_eq!((ada.final_possible, ada.cells[0].excused, ada.cells[0].not_assigned), (0, true, false));
-    assert!(lab(&class, "ada").unwrap().mine.unwrap().excused);
+    assert!(class.view_of("ada").assignment("lab").unwrap().mine.unwrap().excused);
 }
 
 #[test]
@@ -194,8 +165,7 @@ fn invalid_changes_to_assigned_sections_are_rejected() {
     assert_eq!(assign(&mut class, "tom", &["B"]).unwrap_err(), "WRONG_ROLE");
     assert!(assign(&mut class, "tom", &["A"]).is_ok());
     class.move_to("ada", "B");
-    let request = v1::DeleteSectionRequest { course: "cs101".into(), section: "A".into() };
-    let deleted = class.world.run::<v1::DeleteSectionResponse>("ines", Body::DeleteSection(request));
+    let deleted = class.send("ines", v1::DeleteSectionRequest { section: "A".into(), ..cs101() });
     assert_eq!(deleted.unwrap_err(), "WRONG_STATE");
 }
 
@@ -203,12 +173,12 @@ fn invalid_changes_to_assigned_sections_are_rejected() {
 fn announcement_reaches_only_its_sections() {
     let (mut class, _) = class();
     let request = v1::CreateAnnouncementRequest {
-        course: "cs101".into(),
         title: "New room".into(),
         body: "Room 5".into(),
         sections: vec!["A".into()],
+        ..cs101()
     };
-    let created: v1::CreateAnnouncementResponse = class.world.run("tom", Body::CreateAnnouncement(request)).unwrap();
+    let created = class.send("tom", request).unwrap();
     assert_eq!(created.announcement.unwrap().sections, ["A"]);
     assert!(lists(&class, "ada").contains("New room"));
     assert!(!lists(&class, "bob").contains("New room"));

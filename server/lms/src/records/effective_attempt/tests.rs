@@ -1,63 +1,32 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, GradingPolicy, LateInterval, LatePolicy};
 use proptest::prelude::*;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::gradebook_rows;
-use crate::requests::coursework::attempts;
-use crate::requests::grading::grades;
-use crate::requests::results::gradebook;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
 fn submit(class: &mut Class) -> Counted {
-    let request = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "my work".into(),
-        ..v1::SubmitRequest::default()
-    };
-    let done: v1::SubmitResponse = class.world.run("ada", Body::Submit(request)).unwrap();
-    done.counted.unwrap()
+    class.by("ada").submit("hw1", "my work").unwrap().counted.unwrap()
 }
 
-fn choose(class: &mut Class, who: &str, attempt: u32) -> std::result::Result<Counted, String> {
-    let request =
-        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
-    class
-        .world
-        .run::<v1::ChooseAttemptResponse>(who, Body::ChooseAttempt(request))
-        .map(|chosen| chosen.counted.unwrap())
+fn choose(class: &mut Class, who: &str, attempt: u32) -> RunResult<Counted> {
+    class.by(who).choose_attempt("hw1", attempt).map(|chosen| chosen.counted.unwrap())
 }
 
 fn grade(class: &mut Class, attempt: u32, score: i64, base_revision: u64) -> v1::Grade {
-    let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: score * POINT,
-        attempt,
-        base_revision,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap().grade.unwrap()
+    let request = v1::SetGradeRequest { user: "ada".into(), score: score * POINT, attempt, base_revision, ..on("hw1") };
+    class.send("tom", request).unwrap().grade.unwrap()
 }
 
 fn cell(class: &Class) -> v1::GradebookCell {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[0].cells[0]
+    class.view_of("ines").gradebook().unwrap().rows[0].cells[0]
 }
 
 fn grader_view(class: &Class) -> v1::GetSubmissionResponse {
-    let request = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        ..v1::GetSubmissionRequest::default()
-    };
-    class.world.query("tom", |view| attempts::get_submission(view, &request)).unwrap()
+    class.view_of("tom").submission_of("hw1", "ada").unwrap()
 }
 
 /// Creates a class with one on-time attempt, then moves the clock to two hours after the due date.
@@ -78,8 +47,7 @@ fn late_attempt_does_not_replace_on_time_attempt() {
     let seen = grader_view(&class);
     assert_eq!((seen.submission.unwrap().attempt, seen.attempts), (1, 2));
     assert_eq!(seen.counted.unwrap(), counted);
-    let mine = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let mine = class.world.query("ada", |view| grades::list_my_grades(view, &mine)).unwrap().grades;
+    let mine = class.view_of("ada").my_grades().unwrap().grades;
     assert_eq!((mine[0].attempts, mine[0].late), (2, false));
 }
 
@@ -156,9 +124,7 @@ fn gradebook_and_audit_reflect_the_chosen_attempt() {
     assert!(cell(&class).needs_grading, "the grade is for attempt 2");
     choose(&mut class, "ada", 2).unwrap();
     assert!(!cell(&class).needs_grading, "attempt 2 is already graded");
-    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let audit =
-        class.world.query("ines", |view| crate::requests::grading::audit::list_audit(view, &request)).unwrap().entries;
+    let audit = class.view_of("ines").audit().unwrap();
     let messages: Vec<_> = audit.iter().filter(|it| it.action == "submission.choose").map(|it| &*it.after).collect();
     assert_eq!(
         messages,
@@ -301,8 +267,7 @@ proptest! {
         // Use the early due date, so that recalculating can't make a late attempt on time. Each attempt then keeps the
         // status on its receipt.
         class.set_due_date(&id, begun_ms - HOUR_MS);
-        let recalculate = v1::RecalculateGradesRequest { course: "cs101".into(), ..Default::default() };
-        class.world.run::<v1::RecalculateGradesResponse>("ines", Body::RecalculateGrades(recalculate)).unwrap();
+        class.send("ines", v1::RecalculateGradesRequest { ..cs101() }).unwrap();
         let effective = of(&class.world.store, &id, &class.ada).unwrap();
         prop_assert_eq!(effective.counted.attempt, reference_attempt(&acts));
         let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();

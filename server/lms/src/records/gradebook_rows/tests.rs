@@ -1,9 +1,8 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1};
 use proptest::prelude::*;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 use crate::records::effective_attempt;
 
 #[test]
@@ -50,16 +49,13 @@ fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell 
 
 /// Runs one command that can change a cell. Refusals are ignored, since they change nothing.
 fn act(class: &mut Class, action: u8, assignment: &str, user: &str, score: i64) {
-    let (course, assignment, user) = ("cs101".to_owned(), assignment.to_owned(), user.to_owned());
+    let (assignment, user) = (assignment.to_owned(), user.to_owned());
     let id = if user == "ada" { class.ada.clone() } else { class.bob.clone() };
     let row = Row::read(&class.world.store, &class.course_id, &id).unwrap();
     let cell = row.cell(if assignment == "hw1" { 1 } else { 2 });
     class.world.now_ms += 600_000;
-    let _: std::result::Result<v1::SubmitResponse, String> = match action {
-        0 | 1 => class.world.run(
-            &user,
-            Body::Submit(v1::SubmitRequest { course, assignment, text: "work".into(), ..v1::SubmitRequest::default() }),
-        ),
+    let _: RunResult<v1::SubmitResponse> = match action {
+        0 | 1 => class.send(&user, v1::SubmitRequest { assignment, text: "work".into(), ..cs101() }),
         6 => {
             let due_at_ms = class.world.now_ms + (score - 5) * HOUR_MS;
             class.postpone(&assignment, due_at_ms);
@@ -67,26 +63,19 @@ fn act(class: &mut Class, action: u8, assignment: &str, user: &str, score: i64) 
         }
         2 | 3 => {
             let request = v1::SetGradeRequest {
-                course,
                 assignment,
                 user,
                 score: score * POINT,
                 attempt: cell.attempts.saturating_sub(u32::from(action == 3)),
                 base_revision: cell.grade_revision,
                 waive_late: score > 5,
-                ..v1::SetGradeRequest::default()
+                ..cs101()
             };
-            class
-                .world
-                .run::<v1::SetGradeResponse>("tom", Body::SetGrade(request))
-                .map(|_| v1::SubmitResponse::default())
+            class.send("tom", request).map(|_| v1::SubmitResponse::default())
         }
         _ => {
-            let request = v1::PostGradesRequest { course, assignment, users: Vec::new(), hide: action == 5 };
-            class
-                .world
-                .run::<v1::PostGradesResponse>("ines", Body::PostGrades(request))
-                .map(|_| v1::SubmitResponse::default())
+            let request = v1::PostGradesRequest { assignment, hide: action == 5, ..cs101() };
+            class.send("ines", request).map(|_| v1::SubmitResponse::default())
         }
     };
 }

@@ -1,10 +1,7 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::attempts;
-use crate::requests::grading::grades;
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 
 fn daily_policy(late_days: u32) -> GradingPolicy {
     let late = v1::LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 5_000 };
@@ -13,35 +10,20 @@ fn daily_policy(late_days: u32) -> GradingPolicy {
 
 /// Submits as ada and returns the number of late days spent.
 fn submit(class: &mut Class, assignment: &str) -> u32 {
-    let request = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        text: "my work".into(),
-        ..v1::SubmitRequest::default()
-    };
-    let done: v1::SubmitResponse = class.world.run("ada", Body::Submit(request)).unwrap();
-    done.submission.unwrap().late_days
+    class.by("ada").submit(assignment, "my work").unwrap().submission.unwrap().late_days
 }
 
 fn grade(class: &mut Class, assignment: &str, attempt: u32, waive_late: bool) -> v1::Grade {
-    let get = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        user: "ada".into(),
-        attempt: 0,
-    };
-    let latest = class.world.query("tom", |view| attempts::get_submission(view, &get)).unwrap().submission.unwrap();
+    let latest = class.view_of("tom").submission_of(assignment, "ada").unwrap().submission.unwrap();
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
         user: "ada".into(),
         score: 9 * POINT,
         attempt,
         base_revision: latest.grade.map_or(0, |grade| grade.revision),
         waive_late,
-        ..v1::SetGradeRequest::default()
+        ..on(assignment)
     };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap().grade.unwrap()
+    class.send("tom", request).unwrap().grade.unwrap()
 }
 
 #[test]
@@ -61,8 +43,7 @@ fn late_deduction_applies_unless_waived() {
     class.world.now_ms += 30 * 24 * HOUR_MS;
     submit(&mut class, "hw1");
     assert_eq!(grade(&mut class, "hw1", 3, false).score, 5 * POINT, "the floor");
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let mine = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let mine = class.view_of("ada").my_grades().unwrap();
     assert_eq!(mine.total.unwrap().current, None, "the grade is still hidden");
 }
 
@@ -144,9 +125,8 @@ fn submit_next_noon((due_at_ms, hours): (i64, i64), late_days: u32) -> (i64, u32
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.due_at_ms = Some(due_at_ms));
     class.set_policy(daily_policy(late_days)).unwrap();
-    let (course, time_zone) = ("cs101".into(), Some("Europe/Berlin".into()));
-    let in_berlin = v1::UpdateCourseRequest { course, time_zone, ..Default::default() };
-    class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(in_berlin)).unwrap();
+    let in_berlin = v1::UpdateCourseRequest { time_zone: Some("Europe/Berlin".into()), ..cs101() };
+    class.send("ines", in_berlin).unwrap();
     class.world.now_ms = due_at_ms + hours * HOUR_MS;
     let spent = submit(&mut class, "hw1");
     (grade(&mut class, "hw1", 1, false).points_deducted, spent)

@@ -66,13 +66,11 @@ impl Draw {
 mod tests {
     use std::collections::BTreeMap;
 
-    use lectern_proto::internal::v1::{SetReceiptKey, command::Body};
-    use lectern_proto::v1::RotateReceiptKeyResponse;
-
-    use crate::store::memory::MemoryStore;
-    use crate::testing::World;
+    use lectern_proto::internal::v1::SetReceiptKey;
 
     use super::*;
+    use crate::store::memory::MemoryStore;
+    use crate::testing::World;
 
     fn draw(index: u64, user_id: &str) -> Vec<u32> {
         let context = Context { index, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
@@ -92,8 +90,7 @@ mod tests {
         let mut world = World::new();
         let mut draw_with = |salt: u8| -> Vec<u32> {
             let (key_id, public_key, salt) = ("k".into(), vec![1; 32], vec![salt; 32]);
-            let key = SetReceiptKey { key_id, public_key, salt, ..SetReceiptKey::default() };
-            world.run::<RotateReceiptKeyResponse>("", Body::SetReceiptKey(key)).unwrap();
+            world.send("", SetReceiptKey { key_id, public_key, salt, ..SetReceiptKey::default() }).unwrap();
             let context = Context { index: 7, term: 3, now_ms: 0, unconfirmed_at_ms: None, feature_level: 0 };
             Draw::new(&world.store, &context, "quiz", "ada", 1).unwrap().choose((1..=20).collect(), 20)
         };

@@ -158,27 +158,22 @@ fn require_not_unpublished(view: &View<'_>, access: &CourseAccess, number: u64) 
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
-    use lectern_proto::v1::{
-        AccountRights, AskInstructorRequest, AskInstructorResponse, CreateThreadRequest, CreateThreadResponse,
-    };
+    use lectern_proto::v1::{AccountRights, AskInstructorRequest, CreateThreadRequest};
 
     use super::*;
-    use crate::fixture::Class;
+    use crate::fixture::{Class, RunResult, cs101, on};
 
     fn tutor_addresses(class: &Class, who: &str) -> Vec<String> {
         let listed = class.world.query(who, |view| list_tutors(view, &ListTutorsRequest::default())).unwrap();
         listed.tutors.into_iter().map(|tutor| tutor.address).collect()
     }
 
-    fn register(class: &mut Class, who: &str, address: &str) -> std::result::Result<RegisterTutorResponse, String> {
-        let request = RegisterTutorRequest { address: address.into(), ..RegisterTutorRequest::default() };
-        class.world.run(who, Body::RegisterTutor(request))
+    fn register(class: &mut Class, who: &str, address: &str) -> RunResult<RegisterTutorResponse> {
+        class.send(who, RegisterTutorRequest { address: address.into(), ..Default::default() })
     }
 
     fn leave(class: &mut Class, who: &str, process: &str) {
-        let request = LeaveTutorRequest { process: process.into() };
-        class.world.run::<LeaveTutorResponse>(who, Body::LeaveTutor(request)).unwrap();
+        class.send(who, LeaveTutorRequest { process: process.into() }).unwrap();
     }
 
     #[test]
@@ -198,9 +193,9 @@ mod tests {
         class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
         // Both processes use the same address.
         let register_process = |class: &mut Class, process: &str| {
-            let (address, process) = ("owl:1".into(), process.into());
-            let request = RegisterTutorRequest { address, process, ..RegisterTutorRequest::default() };
-            class.world.run::<RegisterTutorResponse>("owl", Body::RegisterTutor(request)).unwrap();
+            let request =
+                RegisterTutorRequest { address: "owl:1".into(), process: process.into(), ..Default::default() };
+            class.send("owl", request).unwrap();
         };
         register_process(&mut class, "old");
         register_process(&mut class, "new");
@@ -237,16 +232,14 @@ mod tests {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
         let question = CreateThreadRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
             title: "When does it end?".into(),
             body: "When does a while loop end?".into(),
             asked_of: AskedOf::Tutor.into(),
-            ..CreateThreadRequest::default()
+            ..on("hw1")
         };
-        class.world.run::<CreateThreadResponse>("ada", Body::CreateThread(question)).unwrap();
-        let request = PrepareAnswerRequest { course: "cs101".into(), number: 1 };
-        let prepare = |class: &Class, who: &str| class.world.query(who, |view| prepare_answer(view, &request));
+        class.send("ada", question).unwrap();
+        let request = PrepareAnswerRequest { number: 1, ..cs101() };
+        let prepare = |class: &Class, who: &str| class.ask(who, &request);
         let prepared = prepare(&class, "ada").unwrap();
         assert_eq!(prepared.thread.unwrap().messages.len(), 1);
         assert_eq!(prepared.assignment.unwrap().slug, "hw1");
@@ -265,8 +258,8 @@ mod tests {
         class.change_settings("hw1", |settings| settings.published = true);
         assert_eq!(prepare(&class, "ines").unwrap_err(), "WRONG_ROLE");
         assert_eq!(prepare(&class, "bob").unwrap_err(), "NOT_FOUND");
-        let hand_over = AskInstructorRequest { course: "cs101".into(), number: 1 };
-        class.world.run::<AskInstructorResponse>("ada", Body::AskInstructor(hand_over)).unwrap();
+        let hand_over = AskInstructorRequest { number: 1, ..cs101() };
+        class.send("ada", hand_over).unwrap();
         assert_eq!(prepare(&class, "ada").unwrap_err(), "WRONG_STATE");
     }
 

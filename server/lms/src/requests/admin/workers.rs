@@ -105,20 +105,19 @@ fn worker_status(store: &dyn Store, record: UserRecord, now_ms: i64) -> Result<O
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
-    use lectern_proto::v1::{LeaseChecksRequest, LeaseChecksResponse, UpdateUserRequest, UpdateUserResponse};
+    use lectern_proto::v1::{LeaseChecksRequest, UpdateUserRequest};
 
     use super::*;
     use crate::Actor;
-    use crate::fixture::Class;
+    use crate::fixture::{Class, RunResult};
     use crate::testing::token;
 
     /// Admits a worker on the host `r1`. Its sign-in token is `token(token_name)`.
-    fn admit(class: &mut Class, kind: WorkerKind, token_name: &str) -> std::result::Result<JoinWorkerResponse, String> {
+    fn admit(class: &mut Class, kind: WorkerKind, token_name: &str) -> RunResult<JoinWorkerResponse> {
         let worker = Some(Worker { kind: kind.into(), host: "R1".into() });
         let command =
             AdmitWorker { operator: "olga".into(), worker, new_token_id: token(token_name), lifetime_ms: 86_400_000 };
-        class.world.run("", Body::AdmitWorker(command))
+        class.send("", command)
     }
 
     fn is_signed_in(class: &Class, token_name: &str) -> bool {
@@ -155,8 +154,8 @@ mod tests {
         let mut class = Class::new();
         admit(&mut class, WorkerKind::Tutor, "first").unwrap();
         let state = Some(UserState::Suspended.into());
-        let suspend = UpdateUserRequest { user: "tutor-r1".into(), state, ..UpdateUserRequest::default() };
-        class.world.run::<UpdateUserResponse>("root", Body::UpdateUser(suspend)).unwrap();
+        let suspend = UpdateUserRequest { user: "tutor-r1".into(), state, ..Default::default() };
+        class.send("root", suspend).unwrap();
         assert_eq!(admit(&mut class, WorkerKind::Tutor, "first").unwrap_err(), "WRONG_STATE");
         assert!(statuses(&class).is_empty());
     }
@@ -166,8 +165,8 @@ mod tests {
         let mut class = Class::new();
         admit(&mut class, WorkerKind::Runner, "runner").unwrap();
         assert!(!statuses(&class)[0].running);
-        let poll = LeaseChecksRequest { process: "p".into(), most: 1, ..LeaseChecksRequest::default() };
-        class.world.run::<LeaseChecksResponse>("runner", Body::LeaseChecks(poll)).unwrap();
+        let poll = LeaseChecksRequest { process: "p".into(), most: 1, ..Default::default() };
+        class.send("runner", poll).unwrap();
         assert!(statuses(&class)[0].running);
         let later = |view: &crate::View<'_>| worker_statuses(view.store, view.now_ms + leases::REASSIGN_AFTER_MS);
         assert!(!class.world.query("root", later).unwrap().workers[0].running);

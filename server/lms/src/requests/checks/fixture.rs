@@ -1,20 +1,16 @@
 //! A test fixture for automatic checks, with a class and two runners.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{GradeRecord, command::Body};
+use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{
-    self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, EnrollmentType, RerunAction,
-    SubmissionType, TestResult, TestVisibility,
+    self, AccountRights, CheckLease, CheckReport, CheckScores, CheckerSettings, RerunAction, SubmissionType,
+    TestResult, TestVisibility,
 };
 
-use crate::fixture::Class;
-use crate::requests::checks;
+use crate::fixture::{Class, RunResult, on};
 use crate::store::StoreExt;
 use crate::store::keys::key2;
 use crate::store::tables::Table;
-
-/// The result of a request. The error is the name of the refusal reason.
-pub(crate) type RequestResult<T> = Result<T, String>;
 
 /// A class with a checker for `hw1`. The assignment is worth 10 points, and its grades are posted immediately.
 pub(crate) struct CheckFixture {
@@ -73,40 +69,31 @@ impl CheckFixture {
     }
 
     /// Uploads new test files and sets the checker, as the instructor Ines.
-    pub(crate) fn set(&mut self, settings: CheckerSettings) -> RequestResult<v1::Checker> {
+    pub(crate) fn set(&mut self, settings: CheckerSettings) -> RunResult<v1::Checker> {
         let upload_id = self.class.upload("ines", &[("tests.zip", b"tests")]);
         self.change("ines", CheckerSettings { upload_id, ..settings })
     }
 
     /// Updates the checker's settings as user `who`, based on the current version.
-    pub(crate) fn change(&mut self, who: &str, settings: CheckerSettings) -> RequestResult<v1::Checker> {
+    pub(crate) fn change(&mut self, who: &str, settings: CheckerSettings) -> RunResult<v1::Checker> {
         let base_version = self.checker("ines").checker.map_or(0, |checker| checker.version);
-        let request = v1::SetCheckerRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            settings: Some(settings),
-            base_version,
-            ..v1::SetCheckerRequest::default()
-        };
-        let set: v1::SetCheckerResponse = self.class.world.run(who, Body::SetChecker(request))?;
+        let set =
+            self.class.send(who, v1::SetCheckerRequest { settings: Some(settings), base_version, ..on("hw1") })?;
         Ok(set.checker.unwrap())
     }
 
     pub(crate) fn set_stopped(&mut self, stopped: bool) {
         let request = v1::SetCheckerRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
             base_version: self.checker("ines").checker.unwrap().version,
             stopped: Some(stopped),
-            ..v1::SetCheckerRequest::default()
+            ..on("hw1")
         };
-        self.class.world.run::<v1::SetCheckerResponse>("ines", Body::SetChecker(request)).unwrap();
+        self.class.send("ines", request).unwrap();
         self.class.advance(0);
     }
 
     pub(crate) fn checker(&self, who: &str) -> v1::GetCheckerResponse {
-        let request = v1::GetCheckerRequest { course: "cs101".into(), assignment: "hw1".into() };
-        self.class.world.query(who, |view| checks::get_checker(view, &request)).unwrap()
+        self.class.ask(who, &v1::GetCheckerRequest { ..on("hw1") }).unwrap()
     }
 
     /// Returns the number of waiting, running, checked and failed checks.
@@ -120,19 +107,11 @@ impl CheckFixture {
         self.class.submit(who, "hw1", text, "").unwrap();
     }
 
-    pub(crate) fn add_student(&mut self, username: &str) -> String {
-        let user_id = self.class.world.person(username, AccountRights::default());
-        let course_id = self.class.course_id.clone();
-        self.class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
-        user_id
-    }
-
     /// Leases up to `max` checks to the runner.
     pub(crate) fn lease(&mut self, runner: &str, max: u32) -> Vec<CheckLease> {
         let request =
             v1::LeaseChecksRequest { process: format!("process of {runner}"), most: max, ..Default::default() };
-        let leased: v1::LeaseChecksResponse = self.class.world.run(runner, Body::LeaseChecks(request)).unwrap();
-        leased.leases
+        self.class.send(runner, request).unwrap().leases
     }
 
     /// Reports a check result as the runner. Returns true if the report was accepted.
@@ -141,9 +120,9 @@ impl CheckFixture {
             check_id: lease.check_id.clone(),
             lease: lease.lease.clone(),
             report: Some(report),
-            ..v1::ReportCheckRequest::default()
+            ..Default::default()
         };
-        let accepted = self.class.world.run::<v1::ReportCheckResponse>(runner, Body::ReportCheck(request)).unwrap();
+        let accepted = self.class.send(runner, request).unwrap();
         self.class.advance(0);
         accepted.accepted
     }
@@ -153,9 +132,9 @@ impl CheckFixture {
             check_id: lease.check_id.clone(),
             lease: lease.lease.clone(),
             failure: "no disk".into(),
-            ..v1::ReportCheckRequest::default()
+            ..Default::default()
         };
-        let accepted = self.class.world.run::<v1::ReportCheckResponse>(runner, Body::ReportCheck(request)).unwrap();
+        let accepted = self.class.send(runner, request).unwrap();
         self.class.advance(0);
         accepted.accepted
     }
@@ -170,13 +149,7 @@ impl CheckFixture {
 
     /// Returns the check for `user`'s latest attempt, as seen by `who`.
     pub(crate) fn check(&self, who: &str, user: &str) -> Option<v1::Check> {
-        let request = v1::GetCheckRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            user: user.into(),
-            ..v1::GetCheckRequest::default()
-        };
-        self.class.world.query(who, |view| checks::get_check(view, &request)).unwrap().check
+        self.class.ask(who, &v1::GetCheckRequest { user: user.into(), ..on("hw1") }).unwrap().check
     }
 
     pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
@@ -188,16 +161,10 @@ impl CheckFixture {
         self.grade(user_id).map(|grade| (grade.entered_score / POINT, grade.attempt))
     }
 
-    pub(crate) fn rerun(&mut self, action: RerunAction) -> RequestResult<v1::Rerun> {
+    pub(crate) fn rerun(&mut self, action: RerunAction) -> RunResult<v1::Rerun> {
         let rerun_id = self.checker("ines").rerun.map(|rerun| rerun.rerun_id).unwrap_or_default();
-        let request = v1::RerunChecksRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            action: action.into(),
-            rerun_id,
-            ..v1::RerunChecksRequest::default()
-        };
-        let answer: v1::RerunChecksResponse = self.class.world.run("ines", Body::RerunChecks(request))?;
+        let answer =
+            self.class.send("ines", v1::RerunChecksRequest { action: action.into(), rerun_id, ..on("hw1") })?;
         self.class.advance(0);
         Ok(answer.rerun.unwrap_or_default())
     }

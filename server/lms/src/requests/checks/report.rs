@@ -126,7 +126,7 @@ mod tests {
     #[test]
     fn truncates_only_long_texts() {
         let report = report(&[2_000_000, 100, 500_000, 90_000, 90_000, 90_000]);
-        let mut request = ReportCheckRequest { report: Some(report), ..ReportCheckRequest::default() };
+        let mut request = ReportCheckRequest { report: Some(report), ..Default::default() };
         shorten(&mut request);
         let shortened = request.report.clone().unwrap();
         let lengths: Vec<usize> = shortened.tests.iter().map(|test| test.output.len()).collect();
@@ -139,7 +139,7 @@ mod tests {
 
     #[test]
     fn small_report_is_unchanged() {
-        let mut request = ReportCheckRequest { report: Some(report(&[100, 60_000])), ..ReportCheckRequest::default() };
+        let mut request = ReportCheckRequest { report: Some(report(&[100, 60_000])), ..Default::default() };
         let before = request.clone();
         shorten(&mut request);
         assert_eq!(request, before);
@@ -157,7 +157,7 @@ mod tests {
         };
         let report = CheckReport { tests: vec![test; 2_000], score: -1, ..CheckReport::default() };
         let mut request =
-            ReportCheckRequest { report: Some(report), failure: "é".repeat(1_000), ..ReportCheckRequest::default() };
+            ReportCheckRequest { report: Some(report), failure: "é".repeat(1_000), ..Default::default() };
         shorten(&mut request);
         check_size(request.report.as_ref().unwrap()).unwrap();
         assert_eq!(request.failure.len(), MAX_REASON_BYTES);

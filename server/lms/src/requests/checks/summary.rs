@@ -53,12 +53,9 @@ mod tests {
 
     use super::*;
     use crate::requests::checks::fixture::{CheckFixture, report_of, test};
-    use crate::requests::coursework::assignments::get_assignment;
 
     fn summary(checked: &CheckFixture) -> Option<v1::TestSummary> {
-        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-        let found = checked.class.world.query("ada", |view| get_assignment(view, &request)).unwrap();
-        found.assignment.unwrap().mine.unwrap().tests
+        checked.class.view_of("ada").assignment("hw1").unwrap().mine.unwrap().tests
     }
 
     #[test]

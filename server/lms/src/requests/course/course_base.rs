@@ -83,27 +83,22 @@ pub fn list_course_base(view: &View<'_>, request: &v1::ListCourseBaseRequest) ->
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
 
     use super::*;
-    use crate::fixture::Class;
-
-    type Outcome<T> = std::result::Result<T, String>;
+    use crate::fixture::{Class, RunResult, cs101};
 
     fn entry(name: &str, digest: &[u8]) -> v1::BaseEntry {
         let fields = vec![v1::BaseField { name: "title".into(), digest: digest.to_vec() }];
         v1::BaseEntry { name: name.into(), fields, ..Default::default() }
     }
 
-    fn update(class: &mut Class, who: &str, entries: Vec<v1::BaseEntry>, remove: &[&str]) -> Outcome<()> {
+    fn update(class: &mut Class, who: &str, entries: Vec<v1::BaseEntry>, remove: &[&str]) -> RunResult<()> {
         let remove = remove.iter().map(|name| (*name).to_owned()).collect();
-        let request = v1::UpdateCourseBaseRequest { course: "cs101".into(), entries, remove };
-        class.world.run::<v1::UpdateCourseBaseResponse>(who, Body::UpdateCourseBase(request)).map(drop)
+        class.send(who, v1::UpdateCourseBaseRequest { entries, remove, ..cs101() }).map(drop)
     }
 
-    fn list(class: &Class, who: &str) -> Outcome<Vec<v1::BaseEntry>> {
-        let request = v1::ListCourseBaseRequest { course: "cs101".into(), ..Default::default() };
-        Ok(class.world.query(who, |view| list_course_base(view, &request))?.entries)
+    fn list(class: &Class, who: &str) -> RunResult<Vec<v1::BaseEntry>> {
+        Ok(class.ask(who, &v1::ListCourseBaseRequest { ..cs101() })?.entries)
     }
 
     #[test]

@@ -159,7 +159,7 @@ mod tests {
     use lectern_proto::internal::v1::command::Body;
 
     use super::*;
-    use crate::fixture::{Class, HOUR_MS};
+    use crate::fixture::{Class, HOUR_MS, cs101};
     use crate::store::levels;
 
     /// 19 January and 19 July 2031, at 23:59:59 UTC.
@@ -167,13 +167,7 @@ mod tests {
     const SUMMER_MS: i64 = 1_942_271_999_000;
 
     fn request(zone: &str, keep_times: bool) -> Body {
-        let time_zone = Some(zone.to_owned());
-        Body::UpdateCourse(v1::UpdateCourseRequest {
-            course: "cs101".into(),
-            time_zone,
-            keep_times,
-            ..Default::default()
-        })
+        Body::UpdateCourse(v1::UpdateCourseRequest { time_zone: Some(zone.to_owned()), keep_times, ..cs101() })
     }
 
     fn change_zone(class: &mut Class, zone: &str, keep_times: bool) -> u32 {
@@ -189,9 +183,8 @@ mod tests {
         });
         let due = Some(v1::OverriddenDate { at_ms: Some(SUMMER_MS) });
         class.set_override("hw1", "ada", v1::OverrideSettings { due, ..Default::default() });
-        let module =
-            v1::CreateModuleRequest { course: "cs101".into(), name: "A".into(), release_at_ms: Some(WINTER_MS) };
-        let _: v1::CreateModuleResponse = class.world.run("ines", Body::CreateModule(module)).unwrap();
+        let module = v1::CreateModuleRequest { name: "A".into(), release_at_ms: Some(WINTER_MS), ..cs101() };
+        class.send("ines", module).unwrap();
         class
     }
 

@@ -97,6 +97,7 @@ mod tests {
     use lectern_proto::v1::{TestResult, TestVisibility};
 
     use super::*;
+    use crate::fixture::{RunResult, on};
     use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 
     /// Submits each `(user, text)` pair and reports test results for it. The text names the tests that fail: "day hour"
@@ -112,9 +113,8 @@ mod tests {
         }
     }
 
-    fn ask(fixture: &CheckFixture, who: &str) -> std::result::Result<v1::GetActivityResponse, String> {
-        let request = v1::GetActivityRequest { course: "cs101".into(), assignment: "hw1".into() };
-        fixture.class.world.query(who, |view| get_activity(view, &request))
+    fn ask(fixture: &CheckFixture, who: &str) -> RunResult<v1::GetActivityResponse> {
+        fixture.class.ask(who, &v1::GetActivityRequest { ..on("hw1") })
     }
 
     fn failures(fixture: &CheckFixture, who: &str) -> Vec<String> {
@@ -125,7 +125,7 @@ mod tests {
     #[test]
     fn activity_ignores_replaced_attempts() {
         let mut fixture = CheckFixture::new(graded());
-        fixture.add_student("cy");
+        fixture.class.add_student("cy");
         submit_and_check(&mut fixture, &[("ada", "zero"), ("ada", "hour"), ("bob", "hour"), ("cy", "day hour")]);
         let activity = ask(&fixture, "tom").unwrap();
         assert_eq!((activity.submitted_at_ms.len(), activity.tested), (3, 3));

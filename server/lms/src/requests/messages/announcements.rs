@@ -238,32 +238,18 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) 
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
     use lectern_proto::v1::CourseState;
 
     use super::*;
-    use crate::fixture::Class;
-    use crate::requests::grading::audit;
+    use crate::fixture::{Class, RunResult, cs101};
 
-    fn announce(class: &mut Class, who: &str, title: &str) -> std::result::Result<v1::Announcement, String> {
-        let request = v1::CreateAnnouncementRequest {
-            course: "cs101".into(),
-            title: title.into(),
-            body: "See you there.".into(),
-            sections: Vec::new(),
-        };
-        let response: v1::CreateAnnouncementResponse = class.world.run(who, Body::CreateAnnouncement(request))?;
-        Ok(response.announcement.unwrap())
+    fn announce(class: &mut Class, who: &str, title: &str) -> RunResult<v1::Announcement> {
+        Ok(class.by(who).announce(title, "See you there.")?.announcement.unwrap())
     }
 
-    fn list(
-        class: &Class,
-        who: &str,
-        page_size: u32,
-        page_token: &str,
-    ) -> std::result::Result<(Vec<(String, bool)>, String), String> {
-        let request = v1::ListAnnouncementsRequest { course: "cs101".into(), page_size, page_token: page_token.into() };
-        let page = class.world.query(who, |view| list_announcements(view, &request))?;
+    fn list(class: &Class, who: &str, page_size: u32, page_token: &str) -> RunResult<(Vec<(String, bool)>, String)> {
+        let request = v1::ListAnnouncementsRequest { page_size, page_token: page_token.into(), ..cs101() };
+        let page = class.ask(who, &request)?;
         Ok((page.announcements.into_iter().map(|it| (it.title, it.unread)).collect(), page.next_page_token))
     }
 
@@ -277,14 +263,10 @@ mod tests {
         let (page, token) = list(&class, "ada", 2, "").unwrap();
         assert_eq!(page, [("Maintenance".into(), true), ("Room change".into(), true)]);
         assert_eq!(list(&class, "ada", 2, &token).unwrap(), (vec![("Welcome".into(), true)], String::new()));
-        let read = v1::MarkReadRequest {
-            course: "cs101".into(),
-            announcement_id: first.announcement_id.clone(),
-            ..v1::MarkReadRequest::default()
-        };
-        class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(read.clone())).unwrap();
+        let read = v1::MarkReadRequest { announcement_id: first.announcement_id.clone(), ..cs101() };
+        class.send("ada", read.clone()).unwrap();
         assert_eq!(class.world.events.len(), 1);
-        class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(read)).unwrap();
+        class.send("ada", read).unwrap();
         assert!(class.world.events.is_empty(), "read already");
         assert_eq!(list(&class, "ada", 2, &token).unwrap().0, [("Welcome".into(), false)]);
         assert_eq!(list(&class, "bob", 2, &token).unwrap().0, [("Welcome".into(), true)]);
@@ -299,10 +281,8 @@ mod tests {
         assert_eq!(announce(&mut class, "ines", " ").unwrap_err(), "INVALID_ARGUMENT");
         assert_eq!(announce(&mut class, "ines", &"x".repeat(201)).unwrap_err(), "TOO_LONG");
         let announcement_id = announce(&mut class, "ines", "Welcome").unwrap().announcement_id;
-        let request = v1::DeleteAnnouncementRequest { course: "cs101".into(), announcement_id };
-        let delete = |class: &mut Class, who: &str| {
-            class.world.run::<v1::DeleteAnnouncementResponse>(who, Body::DeleteAnnouncement(request.clone()))
-        };
+        let request = v1::DeleteAnnouncementRequest { announcement_id, ..cs101() };
+        let delete = |class: &mut Class, who: &str| class.send(who, request.clone());
         assert_eq!(delete(&mut class, "bob").unwrap_err(), "WRONG_ROLE");
         delete(&mut class, "tom").unwrap();
         assert_eq!(delete(&mut class, "tom").unwrap_err(), "NOT_FOUND");
@@ -318,15 +298,12 @@ mod tests {
         let announcement_id = announce(&mut class, "ines", "Rom").unwrap().announcement_id;
         let update = |class: &mut Class, who: &str, title: &str, body: &str, base_revision: Option<u32>| {
             let (title, body) = (Some(title.into()), Some(body.into()));
-            let (course, announcement_id) = ("cs101".into(), announcement_id.clone());
-            let request = v1::UpdateAnnouncementRequest { course, announcement_id, title, body, base_revision };
-            let changed: std::result::Result<v1::UpdateAnnouncementResponse, String> =
-                class.world.run(who, Body::UpdateAnnouncement(request));
+            let announcement_id = announcement_id.clone();
+            let request = v1::UpdateAnnouncementRequest { announcement_id, title, body, base_revision, ..cs101() };
+            let changed: RunResult<v1::UpdateAnnouncementResponse> = class.send(who, request);
             changed.map(|response| response.announcement.unwrap())
         };
-        let (course, announcement_id) = ("cs101".into(), announcement_id.clone());
-        let read = v1::MarkReadRequest { course, announcement_id, ..v1::MarkReadRequest::default() };
-        class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(read)).unwrap();
+        class.send("ada", v1::MarkReadRequest { announcement_id: announcement_id.clone(), ..cs101() }).unwrap();
         assert_eq!(update(&mut class, "ada", "Room", "Mine.", None).unwrap_err(), "WRONG_ROLE");
         assert_eq!(update(&mut class, "ines", " ", "See you there.", None).unwrap_err(), "INVALID_ARGUMENT");
         assert_eq!(
@@ -342,17 +319,15 @@ mod tests {
         update(&mut class, "tom", "Room", "Room 7.", Some(1)).unwrap();
         let now_ms = class.world.now_ms;
         let announcement_for = |who: &str| {
-            let request = v1::ListAnnouncementsRequest { course: "cs101".into(), ..Default::default() };
-            let listed = class.world.query(who, |view| list_announcements(view, &request)).unwrap();
+            let listed = class.ask(who, &v1::ListAnnouncementsRequest { ..cs101() }).unwrap();
             listed.announcements.into_iter().next().unwrap()
         };
         let (ada, ines) = (announcement_for("ada"), announcement_for("ines"));
         assert_eq!((ada.title.as_str(), ada.body.as_str(), ada.unread), ("Room", "Room 7.", false));
         assert_eq!((ada.edited_by.unwrap().username.as_str(), ada.edited_at_ms), ("tom", Some(now_ms)));
         assert_eq!((ada.original_body, ines.original_body.as_deref()), (None, Some("See you there.")));
-        let trail =
-            v1::ListAuditRequest { course: "cs101".into(), action: "announcement".into(), ..Default::default() };
-        let trail = class.world.query("ines", |view| audit::list_audit(view, &trail)).unwrap().entries;
+        let trail = v1::ListAuditRequest { action: "announcement".into(), ..cs101() };
+        let trail = class.ask("ines", &trail).unwrap().entries;
         let titles: Vec<_> = trail.iter().map(|entry| (&*entry.before, &*entry.after)).collect();
         assert_eq!(titles, [("Room", "Room (another text)"), ("Rom", "Room")]);
     }

@@ -1,19 +1,18 @@
 //! Test fixture for quizzes: a class with a question bank and one quiz.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::{Advance, QuizAttemptRecord, command::Body};
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::internal::v1::{Advance, QuizAttemptRecord};
 use lectern_proto::v1::{
     self, Answer, ItemContent, ItemKind, ItemOption, NumericAnswer, QuizEntry, QuizSettings, ResultsWhen,
     SubmissionType,
 };
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::jobs;
 use crate::store::StoreExt;
 use crate::store::keys::key3;
 use crate::store::tables::Table;
-
-pub(crate) type TestResult<R> = Result<R, String>;
 
 /// The quiz's time limit (half an hour).
 pub(crate) const LIMIT_MS: i64 = HOUR_MS / 2;
@@ -108,36 +107,21 @@ impl Exam {
     }
 
     /// Replaces the quiz's questions and settings.
-    pub(crate) fn set(&mut self, settings: QuizSettings) -> TestResult<v1::SetQuizResponse> {
+    pub(crate) fn set(&mut self, settings: QuizSettings) -> RunResult<v1::SetQuizResponse> {
         let base_revision = self.quiz("tom").revision;
-        let request = v1::SetQuizRequest {
-            course: "cs101".into(),
-            assignment: "q1".into(),
-            settings: Some(settings),
-            base_revision,
-            ..v1::SetQuizRequest::default()
-        };
-        self.class.world.run("tom", Body::SetQuiz(request))
+        self.class.send("tom", v1::SetQuizRequest { settings: Some(settings), base_revision, ..on("q1") })
     }
 
     pub(crate) fn quiz(&self, who: &str) -> v1::Quiz {
-        let request = v1::GetQuizRequest { course: "cs101".into(), assignment: "q1".into() };
-        self.class
-            .world
-            .query(who, |view| crate::requests::quizzes::settings::get_quiz(view, &request))
-            .unwrap()
-            .quiz
-            .unwrap()
+        self.class.ask(who, &v1::GetQuizRequest { ..on("q1") }).unwrap().quiz.unwrap()
     }
 
-    pub(crate) fn start(&mut self, who: &str) -> TestResult<v1::StartQuizAttemptResponse> {
+    pub(crate) fn start(&mut self, who: &str) -> RunResult<v1::StartQuizAttemptResponse> {
         self.start_with(who, "")
     }
 
-    pub(crate) fn start_with(&mut self, who: &str, access_code: &str) -> TestResult<v1::StartQuizAttemptResponse> {
-        let (course, assignment, access_code) = ("cs101".into(), "q1".into(), access_code.into());
-        let request = v1::StartQuizAttemptRequest { course, assignment, access_code };
-        self.class.world.run(who, Body::StartQuizAttempt(request))
+    pub(crate) fn start_with(&mut self, who: &str, access_code: &str) -> RunResult<v1::StartQuizAttemptResponse> {
+        self.class.send(who, v1::StartQuizAttemptRequest { access_code: access_code.into(), ..on("q1") })
     }
 
     pub(crate) fn save(
@@ -146,22 +130,12 @@ impl Exam {
         (attempt, number): (u32, u32),
         answer: Answer,
         base_revision: u64,
-    ) -> TestResult<v1::SaveAnswerResponse> {
-        let request = v1::SaveAnswerRequest {
-            course: "cs101".into(),
-            assignment: "q1".into(),
-            attempt,
-            number,
-            answer: Some(answer),
-            base_revision,
-        };
-        self.class.world.run(who, Body::SaveAnswer(request))
+    ) -> RunResult<v1::SaveAnswerResponse> {
+        self.class.send(who, v1::SaveAnswerRequest { attempt, number, answer: Some(answer), base_revision, ..on("q1") })
     }
 
-    pub(crate) fn finish(&mut self, who: &str, attempt: u32) -> TestResult<v1::QuizAttempt> {
-        let request = v1::FinishQuizAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt };
-        let done: TestResult<v1::FinishQuizAttemptResponse> =
-            self.class.world.run(who, Body::FinishQuizAttempt(request));
+    pub(crate) fn finish(&mut self, who: &str, attempt: u32) -> RunResult<v1::QuizAttempt> {
+        let done = self.class.send(who, v1::FinishQuizAttemptRequest { attempt, ..on("q1") });
         done.map(|done| done.attempt.unwrap())
     }
 
@@ -174,13 +148,9 @@ impl Exam {
         self.finish(who, attempt).unwrap()
     }
 
-    pub(crate) fn attempt(&self, who: &str, user: &str, attempt: u32) -> TestResult<v1::QuizAttempt> {
-        let request =
-            v1::GetQuizAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt, user: user.into() };
-        self.class
-            .world
-            .query(who, |view| crate::requests::quizzes::attempts::get_quiz_attempt(view, &request))
-            .map(|it| it.attempt.unwrap())
+    pub(crate) fn attempt(&self, who: &str, user: &str, attempt: u32) -> RunResult<v1::QuizAttempt> {
+        let request = v1::GetQuizAttemptRequest { attempt, user: user.into(), ..on("q1") };
+        self.class.ask(who, &request).map(|it| it.attempt.unwrap())
     }
 
     pub(crate) fn stored(&self, user_id: &str, attempt: u32) -> QuizAttemptRecord {
@@ -215,6 +185,6 @@ impl Exam {
     }
 }
 
-pub(crate) fn add_items(class: &mut Class, items: Vec<ItemContent>) -> TestResult<v1::CreateItemsResponse> {
-    class.world.run("tom", Body::CreateItems(v1::CreateItemsRequest { course: "cs101".into(), items, drafted: false }))
+pub(crate) fn add_items(class: &mut Class, items: Vec<ItemContent>) -> RunResult<v1::CreateItemsResponse> {
+    class.send("tom", v1::CreateItemsRequest { items, drafted: false, ..cs101() })
 }

@@ -1,10 +1,6 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{
-    AccountRights, CreateUserRequest, CreateUserResponse, EnrollmentType, ListAuditRequest, ListAuditResponse,
-};
+use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, ListAuditRequest, ListAuditResponse};
 
 use super::*;
-use crate::requests::grading::audit::list_audit;
 use crate::store::encode;
 use crate::store::overlay::Change;
 use crate::store::tables::Table;
@@ -21,7 +17,7 @@ fn entries_are_listed_newest_first_for_authorized_users() {
     }
     for username in ["a", "b", "c"] {
         let request = CreateUserRequest { username: username.into(), name: "N".into(), ..Default::default() };
-        world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
+        world.send("root", request).unwrap();
     }
     let ask = |by: &str, course: &str, page_token: &str| {
         let request = ListAuditRequest {
@@ -30,7 +26,7 @@ fn entries_are_listed_newest_first_for_authorized_users() {
             page_token: page_token.into(),
             ..Default::default()
         };
-        world.query(by, |view| list_audit(view, &request))
+        world.ask(by, &request)
     };
     let subjects =
         |page: &ListAuditResponse| -> Vec<String> { page.entries.iter().map(|it| it.subject.clone()).collect() };
@@ -55,11 +51,11 @@ fn entries_are_filtered_by_actor_or_action_or_text_or_time() {
     let begin = world.now_ms;
     for (who, username) in [("root", "ada"), ("rita", "bob"), ("root", "adam")] {
         let request = CreateUserRequest { username: username.into(), name: "N".into(), ..Default::default() };
-        world.run::<CreateUserResponse>(who, Body::CreateUser(request)).unwrap();
+        world.send(who, request).unwrap();
         world.now_ms += 24 * 3_600_000;
     }
     let found = |request: ListAuditRequest| -> Vec<String> {
-        let listed = world.query("root", |view| list_audit(view, &request)).unwrap();
+        let listed = world.ask("root", &request).unwrap();
         assert_eq!(listed.next_page_token, "");
         listed.entries.into_iter().map(|entry| entry.subject).collect()
     };
@@ -92,7 +88,7 @@ fn time_filter_finds_out_of_order_entries() {
     let mut request = ListAuditRequest { since_ms: Some(begin), page_size: 2, ..Default::default() };
     let mut found = Vec::new();
     loop {
-        let page = world.query("root", |view| list_audit(view, &request)).unwrap();
+        let page = world.ask("root", &request).unwrap();
         found.extend(page.entries.into_iter().map(|entry| entry.subject));
         if page.next_page_token.is_empty() {
             break;

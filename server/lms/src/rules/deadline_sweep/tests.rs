@@ -1,7 +1,6 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{self, AccountRights, EnrollmentType};
+use lectern_proto::v1;
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::records::grade;
 use crate::records::gradebook_rows::Row;
 
@@ -15,23 +14,16 @@ fn count_late(class: &Class, students: &[String]) -> usize {
 
 /// Extends the course's grace period by a minute, which triggers a sweep of all students.
 fn extend_grace_period(class: &mut Class) {
-    let request = v1::UpdateCourseRequest {
-        course: "cs101".into(),
-        grace_seconds: Some(120),
-        ..v1::UpdateCourseRequest::default()
-    };
-    class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request)).unwrap();
+    class.send("ines", v1::UpdateCourseRequest { grace_seconds: Some(120), ..cs101() }).unwrap();
 }
 
 #[test]
 fn sweeps_many_attempts_in_batches() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    let course_id = class.course_id.clone();
     let mut students = Vec::new();
     for at in 0..120 {
-        let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        let user_id = class.add_student(&format!("student{at}"));
         for attempt in 1..=10 {
             class.submission(&hw1, &user_id, attempt, true);
         }
@@ -59,12 +51,7 @@ fn completed_course_runs_only_pending_sweeps() {
     class.submit("ada", "hw1", "two hours late", "").unwrap();
     let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.set_override("hw1", "ada", v1::OverrideSettings { due, ..v1::OverrideSettings::default() });
-    let complete = v1::UpdateCourseRequest {
-        course: "cs101".into(),
-        state: Some(v1::CourseState::Completed.into()),
-        ..v1::UpdateCourseRequest::default()
-    };
-    class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(complete)).unwrap();
+    class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
     class.advance(2 * DAY_MS);
     assert_eq!(count_late(&class, std::slice::from_ref(&ada)), 0);
     let has_grade =

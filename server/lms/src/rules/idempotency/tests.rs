@@ -14,7 +14,7 @@ fn world() -> World {
 }
 
 fn create(username: &str) -> Body {
-    let request = CreateUserRequest { username: username.into(), name: "Name".into(), ..CreateUserRequest::default() };
+    let request = CreateUserRequest { username: username.into(), name: "Name".into(), ..Default::default() };
     Body::CreateUser(request)
 }
 

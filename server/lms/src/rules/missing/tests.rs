@@ -3,10 +3,10 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, GradeRecord};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
-use lectern_proto::v1::{self, AccountRights, EnrollmentType, GradingPolicy};
+use lectern_proto::v1::{self, EnrollmentType, GradingPolicy};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::jobs;
 use crate::records::assignment_counts;
 use crate::records::gradebook_rows::Row;
@@ -49,9 +49,7 @@ fn scores_missing_work_when_grace_period_ends() {
     let given = grade(&class, &hw1, &ada).unwrap();
     assert_eq!((given.entered_score, given.automatic, given.posted), (25_000, true, false));
     assert_eq!(grade(&class, &hw1, &bob), None, "bob has submitted");
-    let audited = |view: &crate::View<'_>| {
-        audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
-    };
+    let audited = |view: &crate::View<'_>| audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
     let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
     assert_eq!((entry.action.as_str(), entry.after.as_str(), entry.actor), ("grade.missing", "2.5: ada", None));
 }
@@ -98,27 +96,18 @@ fn late_work_replaces_automatic_score() {
     class.assignment("hw1", 10, |_| {});
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 2 * HOUR_MS);
-    let submit = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "late".into(),
-        ..v1::SubmitRequest::default()
-    };
-    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(submit)).unwrap();
+    class.by("ada").submit("hw1", "late").unwrap();
     let request = |base_revision| v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "ada".into(),
         score: 6 * POINT,
         attempt: 1,
         base_revision,
-        ..v1::SetGradeRequest::default()
+        ..on("hw1")
     };
     // The submission has removed the score.
-    let stale: std::result::Result<v1::SetGradeResponse, String> = class.world.run("tom", Body::SetGrade(request(1)));
+    let stale: RunResult<v1::SetGradeResponse> = class.send("tom", request(1));
     assert_eq!(stale.unwrap_err(), "STALE_REVISION");
-    let done: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(request(0))).unwrap();
-    let grade = done.grade.unwrap();
+    let grade = class.send("tom", request(0)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.automatic), (6 * POINT, false));
 }
 
@@ -126,10 +115,8 @@ fn late_work_replaces_automatic_score() {
 fn each_student_in_large_course_is_scored_once() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    let course_id = class.course_id.clone();
     for at in 0..2 * BATCH {
-        let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&format!("student{at}"));
     }
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 2 * HOUR_MS);
@@ -142,10 +129,8 @@ fn each_student_in_large_course_is_scored_once() {
 fn sweeps_once_a_minute_during_quiz() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    let course_id = class.course_id.clone();
     for at in 0..2 * BATCH {
-        let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        let user_id = class.add_student(&format!("student{at}"));
         class.put_raw(Table::OpenQuizAttempts, key2(&hw1, &user_id), 1_u32.to_be_bytes().into());
     }
     set_missing_policy(&mut class, Some(0));
@@ -162,8 +147,7 @@ fn sweeps_once_a_minute_during_quiz() {
 
 /// Returns the old value, new value and reason of the latest audit entry about missing work.
 fn last_audit_entry(class: &Class) -> [String; 3] {
-    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let entries = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = class.view_of("ines").audit().unwrap();
     let entry = entries.into_iter().find(|entry| entry.action == "grade.missing").unwrap();
     [entry.before, entry.after, entry.reason]
 }
@@ -244,27 +228,16 @@ fn score_is_removed_on_joining_section_with_later_due_date() {
     advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &class.ada), None);
     assert!(grade(&class, &hw1, &class.bob).is_some(), "bob's section is unchanged");
-    set_state(&mut class, "bob", v1::EnrollmentState::Deleted);
+    class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Deleted).unwrap();
     let reenroll = v1::EnrollRequest {
-        course: "cs101".into(),
         user: "bob".into(),
         r#type: EnrollmentType::Student.into(),
         section: "B".into(),
-        ..v1::EnrollRequest::default()
+        ..cs101()
     };
-    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(reenroll)).unwrap();
+    class.send("ines", reenroll).unwrap();
     advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &class.bob), None);
-}
-
-fn set_state(class: &mut Class, user: &str, state: v1::EnrollmentState) {
-    let request = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: user.into(),
-        state: Some(state.into()),
-        ..v1::UpdateEnrollmentRequest::default()
-    };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
 }
 
 /// Students who rejoin are skipped too, even when the whole course is swept again.
@@ -273,17 +246,11 @@ fn skips_students_enrolled_after_due_date() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     set_missing_policy(&mut class, Some(0));
-    set_state(&mut class, "bob", v1::EnrollmentState::Inactive);
+    class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Inactive).unwrap();
     advance_time(&mut class, 2 * HOUR_MS);
-    set_state(&mut class, "bob", v1::EnrollmentState::Active);
+    class.by("ines").set_enrollment_state("bob", v1::EnrollmentState::Active).unwrap();
     let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    let enroll = v1::EnrollRequest {
-        course: "cs101".into(),
-        user: "eve".into(),
-        r#type: EnrollmentType::Student.into(),
-        ..v1::EnrollRequest::default()
-    };
-    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll)).unwrap();
+    class.by("ines").enroll("eve", EnrollmentType::Student).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 2 * HOUR_MS);
@@ -308,9 +275,9 @@ fn skips_ta_who_became_student_later() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 2 * HOUR_MS);
-    let (course, user, r#type) = ("cs101".into(), "tom".into(), Some(EnrollmentType::Student.into()));
-    let make_student = v1::UpdateEnrollmentRequest { course, user, r#type, ..v1::UpdateEnrollmentRequest::default() };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(make_student)).unwrap();
+    let (user, r#type) = ("tom".into(), Some(EnrollmentType::Student.into()));
+    let make_student = v1::UpdateEnrollmentRequest { user, r#type, ..cs101() };
+    class.send("ines", make_student).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 2 * HOUR_MS);
@@ -322,15 +289,7 @@ fn skips_ta_who_became_student_later() {
 #[test]
 fn keeps_manual_grades() {
     let (mut class, hw1) = class_with_missing_work();
-    let set = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 0,
-        base_revision: 1,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(set)).unwrap();
+    class.send("tom", v1::SetGradeRequest { user: "ada".into(), score: 0, base_revision: 1, ..on("hw1") }).unwrap();
     let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
     class.set_override("hw1", "ada", later);
     advance_time(&mut class, 0);
@@ -347,13 +306,7 @@ fn accepted_late_work_request_removes_score() {
     set_missing_policy(&mut class, Some(0));
     advance_time(&mut class, 2 * HOUR_MS);
     let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
-    let accept = v1::DecideExtensionRequestRequest {
-        course: "cs101".into(),
-        request_id: request.request_id,
-        accept: true,
-        ..v1::DecideExtensionRequestRequest::default()
-    };
-    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept)).unwrap();
+    class.by("ines").accept_late_work(request.request_id).unwrap();
     assert_eq!(grade(&class, &hw1, &ada), None);
     assert!(class.world.store.contains(Table::NeedsGrading, &key2(&hw1, &ada)).unwrap());
 }

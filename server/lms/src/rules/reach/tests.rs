@@ -3,10 +3,8 @@ use lectern_proto::internal::v1::GradeRecord;
 use lectern_proto::v1::{self, SubmissionType};
 
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, cs101, on};
 use crate::records::submission;
-use crate::requests::deadlines::allowances;
-use crate::requests::grading::grades;
 use crate::rules::preview;
 
 /// Returns a class with ada in section A and bob in section B. The TA tom is limited to A.
@@ -35,12 +33,11 @@ fn grade_bob(class: &Class, who: &str, body: &Body, assignment_id: &str) -> bool
 fn careless_handler_is_held_to_the_contract() {
     let mut class = class();
     let id = class.assignment("hw", 10, |_| {});
-    let course = || "cs101".to_owned();
     for (body, allowed) in [
-        (Body::SetGrade(v1::SetGradeRequest { course: course(), ..Default::default() }), &["ines", "root"][..]),
+        (Body::SetGrade(v1::SetGradeRequest { ..cs101() }), &["ines", "root"][..]),
         (Body::SetGrade(v1::SetGradeRequest { course: "hist1".into(), ..Default::default() }), &[]),
-        (Body::Submit(v1::SubmitRequest { course: course(), ..Default::default() }), &["bob"]),
-        (Body::CreateModule(v1::CreateModuleRequest { course: course(), ..Default::default() }), &[]),
+        (Body::Submit(v1::SubmitRequest { ..cs101() }), &["bob"]),
+        (Body::CreateModule(v1::CreateModuleRequest { ..cs101() }), &[]),
     ] {
         let callers = ["ada", "bob", "eve", "tom", "ines", "root"].into_iter();
         assert_eq!(callers.filter(|who| grade_bob(&class, who, &body, &id)).collect::<Vec<_>>(), allowed, "{body:?}");
@@ -76,22 +73,17 @@ fn only_meetings_of_the_guest_admit_guests() {
     for (slug, points, refused) in [("exam", 100, true), ("lab-a", 100, true), ("lab", 200, true), ("lab", 100, false)]
     {
         let score = Some(points * POINT);
-        let open =
-            v1::OpenRoomCodeRequest { course: "cs101".into(), assignment: slug.into(), score, ..Default::default() };
-        let code =
-            class.world.run::<v1::OpenRoomCodeResponse>("tom", Body::OpenRoomCode(open)).unwrap().code.unwrap().code;
+        let code = class.send("tom", v1::OpenRoomCodeRequest { score, ..on(slug) }).unwrap().code.unwrap().code;
         assert_eq!(
             is_refused(&mut class, "bob", Body::CheckIn(v1::CheckInRequest { course: String::new(), code })),
             refused,
             "{slug}"
         );
         let mark = v1::MarkAttendanceRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
             users: vec!["bob".into()],
             presence: v1::Presence::Present.into(),
             score,
-            ..Default::default()
+            ..on(slug)
         };
         assert_eq!(is_refused(&mut class, "tom", Body::MarkAttendance(mark)), refused, "{slug}");
     }
@@ -105,8 +97,7 @@ fn hidden_score_shows_neither_an_assignment_nor_a_retake() {
     class.create_work("ines", "exam-b", |it| (it.sections, it.post_manually) = (vec!["B".into()], true)).unwrap();
     let retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 });
     class.create_work("ines", "resit", |it| (it.retake, it.post_manually) = (retake, true)).unwrap();
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
-    let read = |class: &Class| class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let read = |class: &Class| class.view_of("ada").my_grades().unwrap();
     let before = read(&class);
     class.give_points("exam-b", "ada", 50);
     class.give_points("resit", "ada", 50);
@@ -118,9 +109,9 @@ fn anonymous_work_withholds_balances_from_tas() {
     let mut class = class();
     class.set_policy(v1::GradingPolicy { late_days: 2, ..Default::default() }).unwrap();
     class.assignment("essay", 10, |it| it.anonymous_grading = true);
-    let request = v1::ListAllowancesRequest { course: "cs101".into(), user: "ada".into(), ..Default::default() };
+    let request = v1::ListAllowancesRequest { user: "ada".into(), ..cs101() };
     for (who, expected) in [("tom", (true, 0)), ("ines", (false, 1))] {
-        let list = class.world.query(who, |view| allowances::list_allowances(view, &request)).unwrap();
+        let list = class.ask(who, &request).unwrap();
         assert_eq!((list.withheld, list.students[0].allowances.len()), expected);
     }
 }
@@ -133,14 +124,12 @@ fn teammate_does_not_read_the_reason() {
         class.team_up();
         class.submit_as_team("hw");
         let request = v1::SubmitForStudentRequest {
-            course: "cs101".into(),
-            assignment: "hw".into(),
             user: "bob".into(),
             text: "our words".into(),
             reason: "in hospital".into(),
-            ..Default::default()
+            ..on("hw")
         };
-        class.world.run::<()>("ines", Body::SubmitForStudent(request)).unwrap();
+        class.send("ines", request).unwrap();
         class.world.set_feature_level(levels::NEWEST);
         let store = &class.world.store;
         let id = lookup::assignment(store, &class.course_id, "hw").unwrap().unwrap().assignment_id;
@@ -155,12 +144,10 @@ fn removed_student_sees_no_later_work() {
     class.create_work("ines", "hw1", |_| {}).unwrap();
     class.give_points("hw1", "ada", 80);
     let state = Some(v1::EnrollmentState::Deleted.into());
-    let remove =
-        v1::UpdateEnrollmentRequest { course: "cs101".into(), user: "ada".into(), state, ..Default::default() };
-    class.world.run::<()>("ines", Body::UpdateEnrollment(remove)).unwrap();
+    let remove = v1::UpdateEnrollmentRequest { user: "ada".into(), state, ..cs101() };
+    class.send("ines", remove).unwrap();
     class.advance(1);
     class.create_work("ines", "hw2", |_| {}).unwrap();
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
-    let list = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let list = class.view_of("ada").my_grades().unwrap();
     assert_eq!((list.grades.len(), list.total.unwrap().r#final), (1, Some(8_000)));
 }

@@ -2,7 +2,7 @@ use lectern_proto::internal::v1::IdempotencyRecord;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 
 /// The size in bytes that a recorded outcome must stay below once its long texts are omitted.
 const MAX_RECORD_BYTES: usize = 2_000;
@@ -30,13 +30,7 @@ fn assert_retry_restores_texts(class: &mut Class, who: &str, body: Body, texts: 
 }
 
 fn submit(text: &str, comment: &str) -> Body {
-    Body::Submit(v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: text.into(),
-        comment: comment.into(),
-        ..v1::SubmitRequest::default()
-    })
+    Body::Submit(v1::SubmitRequest { text: text.into(), comment: comment.into(), ..on("hw1") })
 }
 
 #[test]
@@ -57,19 +51,12 @@ fn retry_restores_late_work_request_text() {
     let (text, comment) = (filler_text(1_000_000), filler_text(60_000));
     for accept in [true, false] {
         assert_retry_restores_texts(&mut class, "ada", submit(&text, &comment), &[&text, &comment]);
-        let pending = v1::ListExtensionRequestsRequest {
-            course: "cs101".into(),
-            pending_only: true,
-            ..v1::ListExtensionRequestsRequest::default()
-        };
-        let pending = class
-            .world
-            .query("ines", |view| crate::requests::deadlines::late_work::list_extension_requests(view, &pending));
+        let pending = v1::ListExtensionRequestsRequest { pending_only: true, ..cs101() };
+        let pending = class.ask("ines", &pending);
         let decide = v1::DecideExtensionRequestRequest {
-            course: "cs101".into(),
             request_id: pending.unwrap().requests[0].request_id.clone(),
             accept,
-            ..v1::DecideExtensionRequestRequest::default()
+            ..cs101()
         };
         assert_retry_restores_texts(&mut class, "ines", Body::DecideExtensionRequest(decide), &[&text, &comment]);
     }
@@ -80,45 +67,20 @@ fn retry_restores_feedback_posts_and_descriptions() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let text = filler_text(60_000);
-    let course = || "cs101".to_owned();
-    let grade = v1::SetGradeRequest {
-        course: course(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        feedback: text.clone(),
-        ..v1::SetGradeRequest::default()
-    };
+    let grade = v1::SetGradeRequest { user: "ada".into(), feedback: text.clone(), ..on("hw1") };
     assert_retry_restores_texts(&mut class, "tom", Body::SetGrade(grade), &[&text]);
-    let announcement = v1::CreateAnnouncementRequest {
-        course: course(),
-        title: "New".into(),
-        body: text.clone(),
-        sections: Vec::new(),
-    };
+    let announcement = v1::CreateAnnouncementRequest { title: "New".into(), body: text.clone(), ..cs101() };
     assert_retry_restores_texts(&mut class, "tom", Body::CreateAnnouncement(announcement), &[&text]);
-    let announcement = v1::CreateAnnouncementRequest {
-        course: course(),
-        title: "Room".into(),
-        body: "5".into(),
-        sections: Vec::new(),
-    };
-    let created: v1::CreateAnnouncementResponse =
-        class.world.run("tom", Body::CreateAnnouncement(announcement)).unwrap();
+    let created = class.by("tom").announce("Room", "5").unwrap();
     let update = v1::UpdateAnnouncementRequest {
-        course: course(),
         announcement_id: created.announcement.unwrap().announcement_id,
         body: Some(text.clone()),
-        ..v1::UpdateAnnouncementRequest::default()
+        ..cs101()
     };
     assert_retry_restores_texts(&mut class, "tom", Body::UpdateAnnouncement(update), &[&text]);
-    let question = v1::CreateThreadRequest {
-        course: course(),
-        title: "Why?".into(),
-        body: text.clone(),
-        ..v1::CreateThreadRequest::default()
-    };
+    let question = v1::CreateThreadRequest { title: "Why?".into(), body: text.clone(), ..cs101() };
     assert_retry_restores_texts(&mut class, "ada", Body::CreateThread(question), &[]);
-    let reply = v1::ReplyThreadRequest { course: course(), number: 1, body: text.clone() };
+    let reply = v1::ReplyThreadRequest { number: 1, body: text.clone(), ..cs101() };
     assert_retry_restores_texts(&mut class, "tom", Body::ReplyThread(reply), &[&text]);
     let settings = AssignmentSettings {
         title: "Homework".into(),
@@ -126,32 +88,17 @@ fn retry_restores_feedback_posts_and_descriptions() {
         submission_types: vec![SubmissionType::Text.into()],
         ..AssignmentSettings::default()
     };
-    let create = v1::CreateAssignmentRequest {
-        course: course(),
-        slug: "hw2".into(),
-        settings: Some(settings.clone()),
-        ..v1::CreateAssignmentRequest::default()
-    };
+    let create = v1::CreateAssignmentRequest { slug: "hw2".into(), settings: Some(settings.clone()), ..cs101() };
     assert_retry_restores_texts(&mut class, "ines", Body::CreateAssignment(create), &[&text]);
-    let update = v1::UpdateAssignmentRequest {
-        course: course(),
-        assignment: "hw2".into(),
-        settings: Some(settings),
-        revision: 1,
-        ..v1::UpdateAssignmentRequest::default()
-    };
+    let update = v1::UpdateAssignmentRequest { settings: Some(settings), revision: 1, ..on("hw2") };
     assert_retry_restores_texts(&mut class, "ines", Body::UpdateAssignment(update), &[&text]);
-    let update = v1::UpdateCourseRequest {
-        course: course(),
-        syllabus: Some(text.clone()),
-        ..v1::UpdateCourseRequest::default()
-    };
+    let update = v1::UpdateCourseRequest { syllabus: Some(text.clone()), ..cs101() };
     assert_retry_restores_texts(&mut class, "ines", Body::UpdateCourse(update), &[&text]);
     let create = v1::CreateCourseRequest {
         slug: "cs102".into(),
         title: "More".into(),
         syllabus: text.clone(),
-        ..v1::CreateCourseRequest::default()
+        ..Default::default()
     };
     assert_retry_restores_texts(&mut class, "root", Body::CreateCourse(create), &[&text]);
 }

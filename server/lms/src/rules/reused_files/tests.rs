@@ -1,10 +1,8 @@
 use lectern_proto::CHUNK_BYTES;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, SubmissionType};
 
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::{bytes, chunk, declare};
-use crate::requests::coursework::{files, uploads};
 use crate::store::levels;
 use crate::store::tables::Table;
 
@@ -19,13 +17,13 @@ fn class() -> Class {
 /// Returns how many chunks of each file a client would send.
 fn missing(class: &Class, who: &str, pledge: &v1::Pledge) -> Vec<usize> {
     let request = v1::GetUploadRequest { upload_id: pledge.upload.clone().unwrap().upload_id };
-    let upload = class.world.query(who, |view| uploads::get_upload(view, &request)).unwrap().upload.unwrap();
+    let upload = class.ask(who, &request).unwrap().upload.unwrap();
     upload.files.iter().map(|file| file.missing.len()).collect()
 }
 
 fn read(class: &Class, who: &str, file: &v1::FileRef) -> Option<Vec<u8>> {
     let request = v1::ReadFilesRequest { file_ids: vec![file.file_id.clone()] };
-    class.world.query(who, |view| files::read_files(view, &request)).unwrap().files.pop().map(|file| file.data)
+    class.ask(who, &request).unwrap().files.pop().map(|file| file.data)
 }
 
 #[test]
@@ -85,7 +83,7 @@ fn withdrawn_pledge_leaves_earlier_attempt_whole() {
     let mut class = class();
     let first = class.submit_files("ada", "hw1", FILES).unwrap().submission.unwrap();
     let pledge_id = class.pledge("ada", "hw1", FILES).unwrap().pledge_id;
-    class.world.run::<()>("ada", Body::WithdrawPledge(v1::WithdrawPledgeRequest { pledge_id })).unwrap();
+    class.send("ada", v1::WithdrawPledgeRequest { pledge_id }).unwrap();
     class.advance(0);
     assert_eq!(class.world.store.len(Table::ChunkHolds), 2);
     assert_eq!(read(&class, "ada", &first.files[0]).unwrap(), b"one");

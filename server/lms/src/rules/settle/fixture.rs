@@ -6,10 +6,9 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, outcome};
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, AssignmentSettings, GradingPolicy, LateInterval, OverrideSettings};
 
-use crate::fixture::Class;
+use crate::fixture::{Class, cs101, on};
 use crate::records::{grade, marking, policy, rubric};
 use crate::requests::checks::fixture::{CheckFixture, report};
-use crate::requests::grading::recalculation;
 use crate::store::keys::key2;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Rows, StoreExt, lookup};
@@ -39,33 +38,29 @@ pub(super) fn score(class: &Class, slug: &str, user: &str) -> Option<(i64, bool)
 
 pub(super) fn set_grade(class: &mut Class, slug: &str, user: &str, attempt: u32, points: i64, waive_late: bool) {
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: slug.into(),
         user: user.into(),
         score: points * POINT,
         attempt,
         waive_late,
         base_revision: stored(class, slug, user).map_or(0, |grade| grade.revision),
-        ..Default::default()
+        ..on(slug)
     };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+    class.send("ines", request).unwrap();
 }
 
 /// Sends feedback together with the stored score, as the grading screen does.
 pub(super) fn comment(class: &mut Class, slug: &str, user: &str, feedback: &str) {
     let grade = stored(class, slug, user).unwrap();
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: slug.into(),
         user: user.into(),
         score: grade.entered_score,
         feedback: feedback.into(),
         attempt: grade.attempt,
         waive_late: grade.late_waived,
         base_revision: grade.revision,
-        ..Default::default()
+        ..on(slug)
     };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+    class.send("ines", request).unwrap();
 }
 
 /// Scores one criterion or written answer of Ada's first attempt.
@@ -79,27 +74,14 @@ pub(super) fn mark(class: &mut Class, slug: &str, criterion: &str, points: i64, 
         base_revision: marking.marks.iter().find(|it| it.criterion == criterion).map_or(0, |it| it.revision),
         ..Default::default()
     };
-    let request = v1::SetMarksRequest {
-        course: "cs101".into(),
-        assignment: slug.into(),
-        user: "ada".into(),
-        attempt: 1,
-        marks: vec![change],
-        ..Default::default()
-    };
-    class.world.run::<v1::SetMarksResponse>("ines", Body::SetMarks(request)).unwrap();
+    let request = v1::SetMarksRequest { user: "ada".into(), attempt: 1, marks: vec![change], ..on(slug) };
+    class.send("ines", request).unwrap();
 }
 
 /// Builds a request that replaces the rubric of `hw1`, without consent.
 pub(super) fn new_rubric(class: &Class, criteria: Vec<v1::Criterion>) -> Request {
     let base_revision = rubric::record(&class.world.store, &assignment(class, "hw1")).unwrap().revision;
-    Request::SetRubric(v1::SetRubricRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        criteria,
-        base_revision,
-        ..Default::default()
-    })
+    Request::SetRubric(v1::SetRubricRequest { criteria, base_revision, ..on("hw1") })
 }
 
 /// Runs new tests on the only submission, which now gets `points`, and applies the result.
@@ -112,8 +94,7 @@ pub(super) fn rerun(checked: &mut CheckFixture, settings: v1::CheckerSettings, p
 }
 
 pub(super) fn post(class: &mut Class, slug: &str) {
-    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: slug.into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    class.by("ines").post_grades(slug).unwrap();
 }
 
 pub(super) fn new_policy(class: &Class, policy: GradingPolicy, lower: bool) -> Request {
@@ -129,15 +110,7 @@ pub(super) fn new_policy(class: &Class, policy: GradingPolicy, lower: bool) -> R
 pub(super) fn update(class: &Class, slug: &str, lower: bool, change: impl FnOnce(&mut AssignmentSettings)) -> Request {
     let AssignmentRecord { mut settings, revision, .. } = assignment(class, slug);
     change(settings.as_mut().unwrap());
-    let (course, assignment) = ("cs101".into(), slug.into());
-    Request::UpdateAssignment(v1::UpdateAssignmentRequest {
-        course,
-        assignment,
-        settings,
-        revision,
-        lower,
-        ..Default::default()
-    })
+    Request::UpdateAssignment(v1::UpdateAssignmentRequest { settings, revision, lower, ..on(slug) })
 }
 
 /// Builds a request that changes Ada's extension. It includes an extra attempt, so that its settings are never empty.
@@ -147,27 +120,25 @@ pub(super) fn extend(class: &Class, slug: &str, lower: bool, change: impl FnOnce
     let mut settings = OverrideSettings { extra_attempts: 1, ..before.settings.unwrap_or_default() };
     change(&mut settings);
     Request::SetOverride(v1::SetOverrideRequest {
-        course: "cs101".into(),
-        assignment: slug.into(),
         user: "ada".into(),
         settings: Some(settings),
         base_revision: before.revision,
         lower,
-        ..Default::default()
+        ..on(slug)
     })
 }
 
 pub(super) fn recalculate(lower: bool) -> Request {
-    Request::RecalculateGrades(v1::RecalculateGradesRequest { course: "cs101".into(), lower, ..Default::default() })
+    Request::RecalculateGrades(v1::RecalculateGradesRequest { lower, ..cs101() })
 }
 
 /// Previews rule changes, and merges all pages of the result into one response.
 pub(super) fn preview(class: &Class, changes: &[Request]) -> v1::PreviewRuleChangesResponse {
     let changes = changes.iter().map(|request| v1::RuleChange { request: Some(request.clone()) }).collect();
-    let mut request = v1::PreviewRuleChangesRequest { course: "cs101".into(), changes, page_token: String::new() };
+    let mut request = v1::PreviewRuleChangesRequest { changes, ..cs101() };
     let mut all = v1::PreviewRuleChangesResponse::default();
     loop {
-        let page = class.world.query("ines", |view| recalculation::preview_rule_changes(view, &request)).unwrap();
+        let page = class.ask("ines", &request).unwrap();
         (all.up, all.down, all.letters) = (all.up + page.up, all.down + page.down, all.letters + page.letters);
         (all.posted_down, all.frozen) = (all.posted_down + page.posted_down, all.frozen + page.frozen);
         all.typed_scores += page.typed_scores;

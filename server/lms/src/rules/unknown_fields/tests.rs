@@ -1,12 +1,11 @@
 use std::collections::BTreeSet;
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, Criterion, ItemContent, ItemKind, ItemOption, RatingLevel, Scoring};
 use lectern_proto::{POINT, contract};
 use prost_reflect::MessageDescriptor;
 
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, cs101, on};
 use crate::records::quizzes::bank;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
@@ -143,32 +142,27 @@ fn use_first_release(class: &mut Class, method: &str) {
 
 fn create_group(class: &mut Class) -> v1::AssignmentGroupSettings {
     let settings = v1::AssignmentGroupSettings { name: "Extra".into(), weight: 500, bonus: true, ..Default::default() };
-    let (course, slug) = ("cs101".into(), "extra".into());
-    let request = v1::CreateAssignmentGroupRequest { course, slug, settings: Some(settings.clone()) };
-    class.world.run::<v1::CreateAssignmentGroupResponse>("ines", Body::CreateAssignmentGroup(request)).unwrap();
+    let request =
+        v1::CreateAssignmentGroupRequest { slug: "extra".into(), settings: Some(settings.clone()), ..cs101() };
+    class.send("ines", request).unwrap();
     settings
 }
 
 fn update_group(class: &mut Class, settings: v1::AssignmentGroupSettings) -> v1::AssignmentGroupSettings {
-    let (course, group, settings) = ("cs101".into(), "extra".into(), Some(settings));
-    let request = v1::UpdateAssignmentGroupRequest { course, group, settings, revision: 1, ..Default::default() };
-    let response: v1::UpdateAssignmentGroupResponse =
-        class.world.run("ines", Body::UpdateAssignmentGroup(request)).unwrap();
-    response.group.unwrap().settings.unwrap()
+    let (group, settings) = ("extra".into(), Some(settings));
+    let request = v1::UpdateAssignmentGroupRequest { group, settings, revision: 1, ..cs101() };
+    class.send("ines", request).unwrap().group.unwrap().settings.unwrap()
 }
 
 /// Updates question `number`, and returns its new content.
 fn update_item(class: &mut Class, number: u32, content: ItemContent) -> ItemContent {
-    let request = v1::UpdateItemRequest { course: "cs101".into(), number, content: Some(content), version: 1 };
-    class.world.run::<v1::UpdateItemResponse>("ines", Body::UpdateItem(request)).unwrap();
+    class.send("ines", v1::UpdateItemRequest { number, content: Some(content), version: 1, ..cs101() }).unwrap();
     let item = bank::read(&class.world.store, &class.course_id, number).unwrap().unwrap();
     bank::version(&class.world.store, &item.item_id, 2).unwrap()
 }
 
 fn set_rubric(class: &mut Class, criteria: Vec<Criterion>, base_revision: u64) -> Vec<Criterion> {
-    let (course, assignment) = ("cs101".into(), "hw1".into());
-    let request = v1::SetRubricRequest { course, assignment, criteria, base_revision, ..Default::default() };
-    class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(request)).unwrap().rubric.unwrap().criteria
+    class.send("ines", v1::SetRubricRequest { criteria, base_revision, ..on("hw1") }).unwrap().rubric.unwrap().criteria
 }
 
 /// A client that knows no setting at all sends empty settings. Every update must then change nothing.
@@ -176,8 +170,6 @@ fn set_rubric(class: &mut Class, criteria: Vec<Criterion>, base_revision: u64) -
 #[allow(clippy::default_trait_access, reason = "the type of the empty settings doesn't matter")]
 fn handlers_keep_all_fields() {
     let mut tested = Vec::new();
-    let (course, assignment) = (|| "cs101".to_owned(), || "hw1".to_owned());
-
     let mut checked = CheckFixture::new(v1::CheckerSettings { best_counts: true, results_per_day: 3, ..graded() });
     let before = checked.checker("ines").checker.unwrap().settings;
     forget_all(&mut checked.class, "SetCheckerRequest.settings", &mut tested);
@@ -189,14 +181,7 @@ fn handlers_keep_all_fields() {
     class.set_override("hw1", "ada", before);
     forget_all(&mut class, "SetOverrideRequest.settings", &mut tested);
     let (user, base_revision) = ("ada".into(), 1);
-    let request = v1::SetOverrideRequest {
-        course: course(),
-        assignment: assignment(),
-        user,
-        base_revision,
-        ..Default::default()
-    };
-    let response: v1::SetOverrideResponse = class.world.run("ines", Body::SetOverride(request)).unwrap();
+    let response = class.send("ines", v1::SetOverrideRequest { user, base_revision, ..on("hw1") }).unwrap();
     assert_eq!(response.r#override.unwrap().settings, Some(before));
 
     let mut exam = Exam::new();
@@ -215,14 +200,9 @@ fn handlers_keep_all_fields() {
 
     let before = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
     forget_all(&mut class, "UpdateAssignmentRequest.settings", &mut tested);
-    let request = v1::UpdateAssignmentRequest {
-        course: course(),
-        assignment: assignment(),
-        settings: Some(Default::default()),
-        revision: before.revision,
-        ..Default::default()
-    };
-    let response: v1::UpdateAssignmentResponse = class.world.run("ines", Body::UpdateAssignment(request)).unwrap();
+    let request =
+        v1::UpdateAssignmentRequest { settings: Some(Default::default()), revision: before.revision, ..on("hw1") };
+    let response = class.send("ines", request).unwrap();
     assert_eq!(response.assignment.unwrap().settings, before.settings);
 
     let before = class.set_policy(v1::GradingPolicy { missing_percent: Some(0), ..Default::default() }).unwrap();
@@ -237,7 +217,7 @@ fn handlers_keep_all_fields() {
     class.world.person("carl", before);
     forget_all(&mut class, "UpdateUserRequest.rights", &mut tested);
     let request = v1::UpdateUserRequest { user: "carl".into(), rights: Some(Default::default()), ..Default::default() };
-    let response: v1::UpdateUserResponse = class.world.run("root", Body::UpdateUser(request)).unwrap();
+    let response = class.send("root", request).unwrap();
     assert_eq!(response.user.unwrap().rights, Some(before));
 
     assert_eq!(tested, KEPT);
@@ -272,14 +252,12 @@ fn older_client_does_not_erase_additional_sections() {
     let mut class = Class::new();
     let more_sections = |class: &mut Class, section: Option<&str>, more: &[&str]| {
         let request = v1::UpdateEnrollmentRequest {
-            course: "cs101".into(),
             user: "ada".into(),
             section: section.map(Into::into),
             more_sections: more.iter().map(|&name| name.to_owned()).collect(),
-            ..Default::default()
+            ..cs101()
         };
-        let response: v1::UpdateEnrollmentResponse = class.world.run("ines", Body::UpdateEnrollment(request)).unwrap();
-        response.enrollment.unwrap().more_sections
+        class.send("ines", request).unwrap().enrollment.unwrap().more_sections
     };
     more_sections(&mut class, Some("Lab A"), &["Lecture"]);
     use_first_release(&mut class, "CourseService/UpdateEnrollment");
@@ -287,8 +265,7 @@ fn older_client_does_not_erase_additional_sections() {
 
     use_first_release(&mut class, "CourseService/ImportRoster");
     let enrollments_csv = b"course_id,user_id,role,section_id,status\ncs101,sis-ada,student,lab-c,active\n".to_vec();
-    let import = v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv, ..Default::default() };
-    class.world.run::<v1::ImportRosterResponse>("ines", Body::ImportRoster(import)).unwrap();
+    class.send("ines", v1::ImportRosterRequest { enrollments_csv, ..cs101() }).unwrap();
     assert_eq!(more_sections(&mut class, None, &[]), ["Lecture"]);
 
     class.world.unknown_fields.clear();

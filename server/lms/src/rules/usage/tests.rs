@@ -1,8 +1,7 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 
 fn used(class: &Class, who: &str) -> u64 {
     read(&class.world.store, &class.course_id, who).unwrap().bytes
@@ -19,43 +18,23 @@ fn class() -> Class {
     class
 }
 
-fn save(class: &mut Class, text: &str, base_revision: u64) -> std::result::Result<v1::SaveDraftResponse, String> {
-    let request = v1::SaveDraftRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: text.into(),
-        base_revision,
-        ..v1::SaveDraftRequest::default()
-    };
-    class.world.run("ada", Body::SaveDraft(request))
+fn save(class: &mut Class, text: &str, base_revision: u64) -> RunResult<v1::SaveDraftResponse> {
+    class.send("ada", v1::SaveDraftRequest { text: text.into(), base_revision, ..on("hw1") })
 }
 
-fn ask(class: &mut Class, who: &str, title: &str, body: &str) -> std::result::Result<v1::CreateThreadResponse, String> {
-    let request = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: title.into(),
-        body: body.into(),
-        ..v1::CreateThreadRequest::default()
-    };
-    class.world.run(who, Body::CreateThread(request))
+fn ask(class: &mut Class, who: &str, title: &str, body: &str) -> RunResult<v1::CreateThreadResponse> {
+    class.send(who, v1::CreateThreadRequest { title: title.into(), body: body.into(), ..cs101() })
 }
 
 #[test]
 fn student_text_is_charged_to_student_and_course() {
     let mut class = class();
-    let submit = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "ten bytes!".into(),
-        comment: "and five".into(),
-        ..v1::SubmitRequest::default()
-    };
-    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(submit)).unwrap();
+    let submit = v1::SubmitRequest { text: "ten bytes!".into(), comment: "and five".into(), ..on("hw1") };
+    class.send("ada", submit).unwrap();
     assert_eq!(ada_and_course_bytes(&class), (18, 18));
     ask(&mut class, "ada", "Why", "Because").unwrap();
     assert_eq!(ada_and_course_bytes(&class), (28, 28));
-    let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "So".into() };
-    class.world.run::<v1::ReplyThreadResponse>("tom", Body::ReplyThread(reply)).unwrap();
+    class.by("tom").reply(1, "So").unwrap();
     assert_eq!(ada_and_course_bytes(&class), (28, 30), "staff replies count only towards the course");
 }
 
@@ -63,10 +42,8 @@ fn student_text_is_charged_to_student_and_course() {
 fn only_staff_see_course_usage() {
     let mut class = class();
     ask(&mut class, "ada", "Why", "Because").unwrap();
-    let request = v1::GetCourseRequest { course: "cs101".into() };
-    let course_for = |who: &str| {
-        class.world.query(who, |view| crate::requests::course::courses::get_course(view, &request)).unwrap()
-    };
+    let request = v1::GetCourseRequest { ..cs101() };
+    let course_for = |who: &str| class.ask(who, &request).unwrap();
     assert_eq!(["ines", "tom", "ada"].map(|who| course_for(who).course.unwrap().used_bytes), [10, 10, 0]);
 }
 
@@ -97,27 +74,20 @@ fn only_retained_draft_revisions_use_quota() {
 #[test]
 fn announcement_uses_quota_until_deleted() {
     let mut class = class();
-    let request = v1::CreateAnnouncementRequest {
-        course: "cs101".into(),
-        title: "New".into(),
-        body: "Words".into(),
-        sections: Vec::new(),
-    };
-    let created: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
+    let request = v1::CreateAnnouncementRequest { title: "New".into(), body: "Words".into(), ..cs101() };
+    let created = class.send("ines", request).unwrap();
     assert_eq!(used(&class, NO_ID), 8);
     let announcement_id = created.announcement.unwrap().announcement_id;
     for (body, bytes) in [("Other words", 3 + 11 + 5), ("Few", 3 + 3 + 5)] {
         let request = v1::UpdateAnnouncementRequest {
-            course: "cs101".into(),
             announcement_id: announcement_id.clone(),
             body: Some(body.into()),
-            ..v1::UpdateAnnouncementRequest::default()
+            ..cs101()
         };
-        class.world.run::<v1::UpdateAnnouncementResponse>("ines", Body::UpdateAnnouncement(request)).unwrap();
+        class.send("ines", request).unwrap();
         assert_eq!(used(&class, NO_ID), bytes, "only the original and current texts use quota");
     }
-    let request = v1::DeleteAnnouncementRequest { course: "cs101".into(), announcement_id };
-    class.world.run::<v1::DeleteAnnouncementResponse>("ines", Body::DeleteAnnouncement(request)).unwrap();
+    class.send("ines", v1::DeleteAnnouncementRequest { announcement_id, ..cs101() }).unwrap();
     assert_eq!(used(&class, NO_ID), 0);
 }
 
@@ -126,15 +96,8 @@ fn feedback_may_exceed_quota() {
     let mut class = class();
     class.change_course(|course| course.course_quota_bytes = 5);
     for (base_revision, feedback) in [(0, "Well argued."), (1, "Better.")] {
-        let request = v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            user: "ada".into(),
-            feedback: feedback.into(),
-            base_revision,
-            ..v1::SetGradeRequest::default()
-        };
-        class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
+        let request = v1::SetGradeRequest { user: "ada".into(), feedback: feedback.into(), base_revision, ..on("hw1") };
+        class.send("tom", request).unwrap();
         assert_eq!(ada_and_course_bytes(&class), (0, feedback.len() as u64));
     }
 }
@@ -149,13 +112,6 @@ fn accepted_late_work_is_charged_twice() {
     });
     let late_request = class.submit("ada", "late", "ten bytes!", "").unwrap().extension_request.unwrap();
     assert_eq!(ada_and_course_bytes(&class), (10, 10));
-    let request = v1::DecideExtensionRequestRequest {
-        course: "cs101".into(),
-        request_id: late_request.request_id,
-        accept: true,
-        ..v1::DecideExtensionRequestRequest::default()
-    };
-    let body = Body::DecideExtensionRequest(request);
-    class.world.run::<v1::DecideExtensionRequestResponse>("ines", body).unwrap();
+    class.by("ines").accept_late_work(late_request.request_id).unwrap();
     assert_eq!(ada_and_course_bytes(&class), (20, 20));
 }

@@ -1,18 +1,16 @@
 //! Leak tests for anonymous grading. No response to the staff may contain both a piece of work and its author's
 //! identity.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1};
 use prost::Message;
 use prost::encoding::encode_varint;
 
 use crate::access::context::View;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::attempts;
+use crate::fixture::{Class, HOUR_MS, on};
 use crate::store::refusal;
 use crate::store::refusal::Failure;
+use crate::tests::leaks::contains;
 use crate::tests::leaks::scene::Scene;
-use crate::tests::leaks::{COURSE, contains};
 
 /// The score of bob's anonymously graded work, 7.3131 points. It is unique, so that responses can be searched for it.
 pub(crate) const BLIND_SCORE: i64 = 73_131;
@@ -48,32 +46,22 @@ impl Scene {
             let files = submitted.submission.map(|it| it.files).or(submitted.extension_request.map(|it| it.files));
             scene.file_ids.extend(files.unwrap().into_iter().map(|file| file.file_id));
             let request = v1::SubmitRequest {
-                course: COURSE.into(),
-                assignment: slug.into(),
                 text: "words-of-blind-work".into(),
                 comment: "comment-of-blind-work".into(),
-                ..v1::SubmitRequest::default()
+                ..on(slug)
             };
-            scene.run::<v1::SubmitResponse>("bob", Body::Submit(request));
+            scene.send("bob", request);
         }
-        let choose = v1::ChooseAttemptRequest {
-            course: COURSE.into(),
-            assignment: "blind".into(),
-            attempt: 1,
-            ..Default::default()
-        };
-        scene.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose));
+        scene.send("bob", v1::ChooseAttemptRequest { attempt: 1, ..on("blind") });
         for slug in ["blind", "blind-team"] {
             let grade = v1::SetGradeRequest {
-                course: COURSE.into(),
-                assignment: slug.into(),
                 user: scene.anonymous_username(slug),
                 score: BLIND_SCORE,
                 feedback: "feedback-on-blind-work".into(),
                 attempt: 1,
-                ..v1::SetGradeRequest::default()
+                ..on(slug)
             };
-            scene.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade));
+            scene.send("tom", grade);
         }
         scene.run_pending_checks();
         scene.grade_anonymously();
@@ -86,67 +74,39 @@ impl Scene {
     /// As tom, scores bob's work with a rubric, comments on a line of bob's file, and places a grading hold on the
     /// work.
     fn grade_anonymously(&mut self) {
-        let (course, assignment, user) = (COURSE.to_owned(), "blind".to_owned(), self.anonymous_username("blind"));
+        let user = self.anonymous_username("blind");
         let criterion =
             v1::Criterion { key: "all".into(), title: "All".into(), points: 10 * POINT, ..v1::Criterion::default() };
-        let rubric = v1::SetRubricRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            criteria: vec![criterion],
-            ..v1::SetRubricRequest::default()
-        };
-        self.run::<v1::SetRubricResponse>("ines", Body::SetRubric(rubric));
+        self.send("ines", v1::SetRubricRequest { criteria: vec![criterion], ..on("blind") });
         let mark = v1::MarkChange {
             criterion: "all".into(),
             points: Some(BLIND_SCORE),
             comment: "comment-on-a-blind-mark".into(),
             ..v1::MarkChange::default()
         };
-        let marks = v1::SetMarksRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            user: user.clone(),
-            attempt: 1,
-            marks: vec![mark],
-            ..v1::SetMarksRequest::default()
-        };
-        self.run::<v1::SetMarksResponse>("tom", Body::SetMarks(marks));
+        self.send("tom", v1::SetMarksRequest { user: user.clone(), attempt: 1, marks: vec![mark], ..on("blind") });
         let comment = v1::CommentOnLineRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
             user: user.clone(),
             attempt: 1,
             file_id: self.bob_file_id(&user),
             line: 1,
             text: "comment-on-a-blind-line".into(),
-            ..v1::CommentOnLineRequest::default()
+            ..on("blind")
         };
-        self.run::<v1::CommentOnLineResponse>("tom", Body::CommentOnLine(comment));
-        let hold = v1::HoldGradingRequest { course, assignment, user, ..v1::HoldGradingRequest::default() };
-        self.run::<v1::HoldGradingResponse>("tom", Body::HoldGrading(hold));
+        self.send("tom", comment);
+        self.send("tom", v1::HoldGradingRequest { user, ..on("blind") });
     }
 
     /// Returns the anonymous username of the first submitter listed for the assignment. That submitter is bob or a
     /// teammate of his.
     fn anonymous_username(&self, assignment: &str) -> String {
-        let request = v1::ListSubmissionsRequest {
-            course: COURSE.into(),
-            assignment: assignment.into(),
-            ..v1::ListSubmissionsRequest::default()
-        };
-        let listed = self.class.world.query("tom", |view| attempts::list_submissions(view, &request)).unwrap();
-        listed.submissions[0].submitter.clone().unwrap().username
+        let listed = self.class.view_of("tom").submissions(assignment).unwrap();
+        listed[0].submitter.clone().unwrap().username
     }
 
     fn bob_file_id(&self, number: &str) -> String {
-        let request = v1::GetSubmissionRequest {
-            course: COURSE.into(),
-            assignment: "blind".into(),
-            user: number.into(),
-            attempt: 1,
-        };
-        let got = self.class.world.query("tom", |view| attempts::get_submission(view, &request)).unwrap();
-        got.submission.unwrap().files[0].file_id.clone()
+        let request = v1::GetSubmissionRequest { user: number.into(), attempt: 1, ..on("blind") };
+        self.class.ask("tom", &request).unwrap().submission.unwrap().files[0].file_id.clone()
     }
 }
 
@@ -215,8 +175,7 @@ fn staff_cannot_identify_anonymous_authors() {
     for event in &scene.events {
         assert!(![&ada, &bob, &numbers[0], &numbers[1]].contains(&&event.id), "{event:?}");
     }
-    let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "blind".into(), ..Default::default() };
-    scene.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post));
+    scene.send("ines", v1::PostGradesRequest { ..on("blind") });
     let responses = Scene::questions_about("bob").into_iter().flat_map(|(_, it)| scene.class.world.query("tom", &*it));
     assert!(
         contains(&responses.collect::<Vec<_>>().concat(), "words-of-blind-work"),

@@ -1,10 +1,8 @@
 //! Adds automated checks to the test scenes, with both visible and hidden test results.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AccountRights, TestResult, TestVisibility};
 
-use crate::fixture::HOUR_MS;
-use crate::tests::leaks::COURSE;
+use crate::fixture::{HOUR_MS, on};
 use crate::tests::leaks::scene::Scene;
 
 impl Scene {
@@ -29,16 +27,14 @@ impl Scene {
     pub(crate) fn set_checker(&mut self, assignment: &str) {
         let upload_id = self.class.upload("ines", &[("tests-of-the-checker.zip", b"tests")]);
         let settings = Some(v1::CheckerSettings { upload_id, ..v1::CheckerSettings::default() });
-        let (course, assignment) = (COURSE.into(), assignment.into());
-        let set = v1::SetCheckerRequest { course, assignment, settings, ..v1::SetCheckerRequest::default() };
-        self.run::<v1::SetCheckerResponse>("ines", Body::SetChecker(set));
+        self.send("ines", v1::SetCheckerRequest { settings, ..on(assignment) });
     }
 
     /// As a runner, leases all waiting checks and reports their results.
     pub(crate) fn run_pending_checks(&mut self) {
         self.class.world.person("robin", AccountRights { runner: true, ..AccountRights::default() });
         let ask = v1::LeaseChecksRequest { process: "one".into(), most: 9, ..Default::default() };
-        let leased: v1::LeaseChecksResponse = self.run("robin", Body::LeaseChecks(ask));
+        let leased = self.send("robin", ask);
         assert!(!leased.leases.is_empty());
         let test = |name: &str, output: &str, visibility: TestVisibility| TestResult {
             name: name.into(),
@@ -55,9 +51,9 @@ impl Scene {
                 check_id: lease.check_id,
                 lease: lease.lease,
                 report: Some(v1::CheckReport { tests: tests.clone(), ..v1::CheckReport::default() }),
-                ..v1::ReportCheckRequest::default()
+                ..Default::default()
             };
-            let taken: v1::ReportCheckResponse = self.run("robin", Body::ReportCheck(report));
+            let taken = self.send("robin", report);
             assert!(taken.accepted);
         }
     }

@@ -1,10 +1,9 @@
 //! Tests for information leaks. Each user runs every query, and no response may contain a secret that the user isn't
 //! allowed to see.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
 
-use crate::fixture::HOUR_MS;
+use crate::fixture::{HOUR_MS, cs101, on};
 use crate::tests::leaks::scene::Scene;
 
 const COURSE: &str = "cs101";
@@ -120,8 +119,7 @@ fn finished_quiz_stays_hidden_until_results_are_released() {
 fn released_content_reaches_only_its_audience() {
     let mut scene = Scene::new();
     scene.class.world.now_ms += HOUR_MS;
-    let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
-    scene.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post));
+    scene.send("ines", v1::PostGradesRequest { ..on("hw1") });
     assert_visibility(&scene, "ada", &["title-of-unpublished-work"], false);
     let mut open = STAFF_SECRETS.to_vec();
     open.retain(|secret| *secret != "title-of-unpublished-work");
@@ -133,17 +131,14 @@ fn released_content_reaches_only_its_audience() {
 
 /// Limits the TA tom to section A, whose only student is ada.
 fn limit_tom(scene: &mut Scene) {
-    let change = |user: &str, section: Option<&str>, only: Option<&str>| {
-        Body::UpdateEnrollment(v1::UpdateEnrollmentRequest {
-            course: COURSE.into(),
-            user: user.into(),
-            section: section.map(str::to_owned),
-            only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
-            ..Default::default()
-        })
+    let change = |user: &str, section: Option<&str>, only: Option<&str>| v1::UpdateEnrollmentRequest {
+        user: user.into(),
+        section: section.map(str::to_owned),
+        only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
+        ..cs101()
     };
     for (user, section, only) in [("ada", Some("A"), None), ("tom", None, Some("A"))] {
-        scene.run::<v1::UpdateEnrollmentResponse>("ines", change(user, section, only));
+        scene.send("ines", change(user, section, only));
     }
 }
 

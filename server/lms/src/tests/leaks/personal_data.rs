@@ -8,7 +8,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, IdempotencyRecord, PurgeDisks, outcome};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, own_field};
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::fixture_files::{declare, submit_body};
 use crate::requests::admin::own_records;
 use crate::requests::coursework::files;
@@ -17,12 +17,12 @@ use crate::store::keys::{key1, key2};
 use crate::store::tables::ALL_TABLES;
 #[allow(clippy::enum_glob_use, reason = "the policy names every table")]
 use crate::store::tables::Table::{self, *};
-use crate::tests::leaks::scene::Scene;
-use crate::tests::leaks::{BOB_SECRETS, COURSE, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 use Export::{Derived, Listed, Separately, Unneeded, Withheld};
 use Fate::{Deleted, Kept};
 
 use crate::store::{Order, StoreExt, levels};
+use crate::tests::leaks::scene::Scene;
+use crate::tests::leaks::{BOB_SECRETS, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 
 /// What happens to a table's rows when a person is erased or a course is deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -126,33 +126,24 @@ fn assert_gone(class: &Class, texts: &[&str]) {
 }
 
 fn erase(class: &mut Class, user: &str, with_work: bool) {
-    let request = v1::EraseUserRequest { user: user.into(), reason: "asked".into(), with_work };
-    class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+    class.send("root", v1::EraseUserRequest { user: user.into(), reason: "asked".into(), with_work }).unwrap();
 }
 
 fn set_state(class: &mut Class, state: CourseState, with_work: bool) {
-    let (course, state) = (COURSE.into(), Some(state.into()));
-    let request = v1::UpdateCourseRequest { course, state, with_work, ..Default::default() };
-    class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(request)).unwrap();
+    class.send("root", v1::UpdateCourseRequest { state: Some(state.into()), with_work, ..cs101() }).unwrap();
 }
 
 fn ask(title: &str) -> Body {
-    let (course, title, body) = (COURSE.into(), title.into(), "Why?".into());
+    let (title, body) = (title.into(), "Why?".into());
     let visibility = v1::ThreadVisibility::Private.into();
-    Body::CreateThread(v1::CreateThreadRequest { course, title, body, visibility, ..Default::default() })
-}
-
-fn save_draft(class: &mut Class, who: &str, assignment: &str, text: &str) {
-    let (course, assignment, text) = (COURSE.into(), assignment.into(), text.into());
-    let request = v1::SaveDraftRequest { course, assignment, text, ..Default::default() };
-    class.world.run::<v1::SaveDraftResponse>(who, Body::SaveDraft(request)).unwrap();
+    Body::CreateThread(v1::CreateThreadRequest { title, body, visibility, ..cs101() })
 }
 
 /// Exports a user's own data. Returns all records, and the number of pages that they took.
 fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
     let (mut records, mut request) = (Vec::new(), v1::ListOwnRecordsRequest::default());
     for pages in 1.. {
-        let page = class.world.query(who, |view| own_records::list_own_records(view, &request)).unwrap();
+        let page = class.ask(who, &request).unwrap();
         records.extend(page.records);
         request.page_token = page.next_page_token;
         if request.page_token.is_empty() {
@@ -167,19 +158,17 @@ fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
 fn class_with_late_team(level: u32) -> Class {
     let mut class = Class::new();
     class.world.set_feature_level(level);
-    let set = v1::CreateTeamSetRequest { course: COURSE.into(), name: "labs".into(), ..Default::default() };
-    class.world.run::<v1::CreateTeamSetResponse>("ines", Body::CreateTeamSet(set)).unwrap();
+    class.send("ines", v1::CreateTeamSetRequest { name: "labs".into(), ..cs101() }).unwrap();
     let sets = class.world.store.records(crate::store::tables::TeamSets, &[], None, Order::Ascending, 1).unwrap();
     let set_id = sets[0].1.set_id.clone();
     let lab = class.assignment("lab", 10, |settings| settings.team_set.clone_from(&set_id));
     class.put_raw(TeamAssignments, key1(&lab), set_id.into_bytes());
-    save_draft(&mut class, "ada", "lab", "draft-of-ada-alone");
+    class.by("ada").save_draft("lab", "draft-of-ada-alone").unwrap();
     class.submit("ada", "lab", "words-of-ada-alone", "").unwrap();
-    let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into(), "bob".into()]);
-    let team =
-        v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
-    save_draft(&mut class, "ada", "lab", "draft-of-the-team");
+    let (team_set, members) = ("labs".into(), vec!["ada".into(), "bob".into()]);
+    let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
+    class.send("ines", team).unwrap();
+    class.by("ada").save_draft("lab", "draft-of-the-team").unwrap();
     class.submit("ada", "lab", "words-of-the-team", "").unwrap();
     class
 }
@@ -244,10 +233,9 @@ fn erasure_deletes_attempts_made_before_joining_team() {
 #[test]
 fn erasing_only_team_member_deletes_team_draft() {
     let mut class = class_with_late_team(levels::NEWEST);
-    let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
-    let team =
-        v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
+    let (team_set, members) = ("labs".into(), vec!["ada".into()]);
+    let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
+    class.send("ines", team).unwrap();
     erase(&mut class, "ada", true);
     class.advance(0);
     assert_gone(&class, &["draft-of-the-team"]);
@@ -282,7 +270,7 @@ fn deleting_course_without_submissions_deletes_threads() {
         class.world.set_feature_level(level);
         class.assignment("hw1", 10, |_| {});
         class.world.run_with_key("ada", "key", ask("title-of-ada"));
-        save_draft(&mut class, "ada", "hw1", "draft-of-ada");
+        class.by("ada").save_draft("hw1", "draft-of-ada").unwrap();
         set_state(&mut class, CourseState::Deleted, false);
         class.advance(0);
         if level < levels::COMPLETE_DELETION {
@@ -329,10 +317,9 @@ fn manual_disk_purge_waits_for_pending_deletions() {
     let mut class = Scene::new().class;
     set_state(&mut class, CourseState::Completed, false);
     set_state(&mut class, CourseState::Deleted, true);
-    let purge = Body::PurgeDisks(PurgeDisks { operator: "olga".into() });
-    let asked: v1::PurgeDisksResponse = class.world.run("", purge).unwrap();
+    let asked = class.send("", PurgeDisks { operator: "olga".into() }).unwrap();
     while disk_purge::requested_index(&class.world.store).unwrap() < asked.index {
-        class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+        class.send("", Advance::default()).unwrap();
     }
     assert_gone(&class, &work_of_bob());
     assert_eq!(class.world.store.len(Chunks), 0);
@@ -344,11 +331,10 @@ fn hidden_courses_are_included_in_export() {
     let mut scene = Scene::new();
     let class = &mut scene.class;
     class.world.run::<v1::CreateThreadResponse>("ada", ask("title-of-ada")).unwrap();
-    let (course, user, state) = (COURSE.into(), "bob".into(), Some(EnrollmentState::Deleted.into()));
-    let leave = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
-    let request = v1::GetCheckRequest { course: COURSE.into(), assignment: "checked".into(), ..Default::default() };
-    let check = class.world.query("bob", |view| crate::requests::checks::get_check(view, &request));
+    let (user, state) = ("bob".into(), Some(EnrollmentState::Deleted.into()));
+    let leave = v1::UpdateEnrollmentRequest { user, state, ..cs101() };
+    class.send("ines", leave).unwrap();
+    let check = class.ask("bob", &v1::GetCheckRequest { ..on("checked") });
     assert!(format!("{check:?}").contains("output-of-bobs-check"));
     class.set_course_state(CourseState::Unpublished);
 
@@ -369,8 +355,7 @@ fn hidden_courses_are_included_in_export() {
 #[test]
 fn posted_feedback_is_included_in_export() {
     let mut class = Scene::new().class;
-    let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    class.by("ines").post_grades("hw1").unwrap();
     let text = format!("{:?}", export(&class, "ada"));
     for posted in ["feedback-that-is-hidden", "comment-on-a-hidden-mark", "file-of-hidden-feedback.txt"] {
         assert!(text.contains(posted), "`{posted}` is missing");
@@ -398,8 +383,7 @@ fn export_splits_long_texts_into_pages() {
     assert_eq!(attempts, [1, 2, 3, 4, 5].map(|attempt| Some(own_field::Value::Number(attempt))));
     assert_eq!(pages, 4);
     for page_token in ["zz".into(), "00".into(), crate::to_hex(&class.other_course_id)] {
-        let request = v1::ListOwnRecordsRequest { page_token };
-        let refused = class.world.query("ada", |view| own_records::list_own_records(view, &request));
+        let refused = class.ask("ada", &v1::ListOwnRecordsRequest { page_token });
         assert_eq!(refused, Err("INVALID_ARGUMENT".into()));
     }
 }
@@ -413,7 +397,7 @@ fn upgrade_keeps_idempotency_records_of_undeleted_courses() {
     class.world.enroll(&class.other_course_id, &class.ada, v1::EnrollmentType::Student);
     class.assignment("hw1", 10, |settings| settings.submission_types.push(v1::SubmissionType::Files.into()));
     let files = vec![declare("hist1.txt", b"bytes")];
-    let pledge = v1::PledgeRequest { course: COURSE.into(), assignment: "hw1".into(), files, ..Default::default() };
+    let pledge = v1::PledgeRequest { files, ..on("hw1") };
     let calls = [("pledge", Body::Pledge(pledge)), ("submit", submit_body("hw1", "words", "")), ("ask", ask("Title"))];
     let run_all = |class: &mut Class| calls.clone().map(|(key, body)| class.world.run_with_key("ada", key, body));
     let answers = run_all(&mut class);
@@ -421,7 +405,7 @@ fn upgrade_keeps_idempotency_records_of_undeleted_courses() {
 
     let state = Some(CourseState::Deleted.into());
     let delete = v1::UpdateCourseRequest { course: "hist1".into(), state, ..Default::default() };
-    class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(delete)).unwrap();
+    class.send("root", delete).unwrap();
     class.world.raise_feature_level(levels::COMPLETE_DELETION);
     class.advance(0);
     assert_eq!(run_all(&mut class), answers);
@@ -455,7 +439,7 @@ fn several_erasures_share_one_scan_of_idempotency_records() {
     assert_eq!(schedule.iter().filter(|(key, _)| contains(key, "answers")).count(), 1);
 
     // Run one batch of the scan, so that it has already passed Ada's record when she is erased.
-    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    class.send("", Advance::default()).unwrap();
     assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
     erase(&mut class, "ada", false);
     class.advance(0);
@@ -465,11 +449,10 @@ fn several_erasures_share_one_scan_of_idempotency_records() {
 #[test]
 fn erasure_keeps_draft_of_former_teammate() {
     let mut class = class_with_late_team(levels::NEWEST);
-    save_draft(&mut class, "bob", "lab", "draft-of-bob");
-    let (course, team_set, members) = (COURSE.into(), "labs".into(), vec!["ada".into()]);
-    let team =
-        v1::SetTeamRequest { course, team_set, team: "Alpha".into(), members, base_revision: None, lower: false };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
+    class.by("bob").save_draft("lab", "draft-of-bob").unwrap();
+    let (team_set, members) = ("labs".into(), vec!["ada".into()]);
+    let team = v1::SetTeamRequest { team_set, team: "Alpha".into(), members, base_revision: None, ..cs101() };
+    class.send("ines", team).unwrap();
     erase(&mut class, "ada", true);
     class.advance(0);
     assert_eq!(tables_with(&class, "draft-of-bob"), [DraftRevisions].into());
@@ -478,8 +461,7 @@ fn erasure_keeps_draft_of_former_teammate() {
 #[test]
 fn feedback_file_is_downloadable_from_hidden_course() {
     let mut class = Scene::new().class;
-    let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    class.by("ines").post_grades("hw1").unwrap();
     class.set_course_state(CourseState::Unpublished);
     let (records, _) = export(&class, "ada");
     let mut listed = records.iter().flat_map(|record| &record.files);
@@ -495,9 +477,7 @@ fn choice_of_attempt_is_included_in_export() {
     for text in ["first", "second"] {
         class.submit("ada", "hw1", text, "").unwrap();
     }
-    let (course, assignment) = (COURSE.into(), "hw1".into());
-    let request = v1::ChooseAttemptRequest { course, assignment, attempt: 1, ..Default::default() };
-    class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(request)).unwrap();
+    class.by("ada").choose_attempt("hw1", 1).unwrap();
     let (records, _) = export(&class, "ada");
     let counted = records.into_iter().find(|record| record.kind == "counted_attempt").unwrap();
     let values: Vec<_> = counted.fields.into_iter().filter_map(|field| field.value).collect();

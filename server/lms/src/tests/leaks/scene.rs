@@ -1,13 +1,11 @@
 //! Builds the course that the leak tests run against.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, SubmissionType, ThreadVisibility};
-use prost::Message;
 
 use crate::access::context::Event;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::fixture_files::declare;
-use crate::tests::leaks::COURSE;
+use crate::fixture_send::Command;
 
 /// A course with a recognisable secret string in every kind of content.
 pub(crate) struct Scene {
@@ -44,8 +42,8 @@ impl Scene {
         self.class.change_settings(guarded, |settings| settings.prerequisite = "score >= 0 and sent >= 0".into());
     }
 
-    pub(crate) fn run<R: Message + Default>(&mut self, who: &str, body: Body) -> R {
-        let done = self.class.world.run(who, body).unwrap();
+    pub(crate) fn send<C: Command>(&mut self, who: &str, command: C) -> C::Response {
+        let done = self.class.send(who, command).unwrap();
         self.events.append(&mut self.class.world.events);
         done
     }
@@ -60,29 +58,25 @@ impl Scene {
     ) {
         let upload_id = self.class.upload("ines", &[(file, b"words")]);
         let request = v1::CreateMaterialRequest {
-            course: COURSE.into(),
             slug: slug.into(),
             title: title.into(),
             module_id: module_id.into(),
             upload_id,
             release_at_ms,
+            ..cs101()
         };
-        let made: v1::CreateMaterialResponse = self.run("ines", Body::CreateMaterial(request));
-        self.file_ids.push(made.material.unwrap().file.unwrap().file_id);
+        let material = self.send("ines", request).material.unwrap();
+        self.file_ids.push(material.file.unwrap().file_id);
     }
 
     pub(crate) fn add_materials(&mut self) {
         let later = Some(self.class.world.now_ms + HOUR_MS);
         self.add_material("open", "title-of-released-material", "open.md", None, "");
-        let opened = v1::MarkOpenedRequest { course: COURSE.into(), material: "open".into() };
-        self.run::<v1::MarkOpenedResponse>("bob", Body::MarkOpened(opened));
+        self.send("bob", v1::MarkOpenedRequest { material: "open".into(), ..cs101() });
         self.add_material("closed", "title-of-unreleased-material", "file-of-unreleased-material.md", later, "");
-        let module = v1::CreateModuleRequest {
-            course: COURSE.into(),
-            name: "name-of-unreleased-module".into(),
-            release_at_ms: later,
-        };
-        let module: v1::CreateModuleResponse = self.run("ines", Body::CreateModule(module));
+        let module =
+            v1::CreateModuleRequest { name: "name-of-unreleased-module".into(), release_at_ms: later, ..cs101() };
+        let module = self.send("ines", module);
         let module_id = module.module.unwrap().module_id;
         self.add_material("inside", "material-in-unreleased-module", "file-in-unreleased-module.md", None, &module_id);
     }
@@ -90,7 +84,6 @@ impl Scene {
     pub(crate) fn add_assignment(&mut self, slug: &str, settings: v1::AssignmentSettings, attachment: &str) {
         let upload_id = self.class.upload("ines", &[(attachment, b"words")]);
         let request = v1::CreateAssignmentRequest {
-            course: COURSE.into(),
             slug: slug.into(),
             settings: Some(v1::AssignmentSettings {
                 points_possible: settings.points_possible.max(10),
@@ -99,8 +92,9 @@ impl Scene {
                 ..settings
             }),
             attachments_upload_id: upload_id,
+            ..cs101()
         };
-        let made: v1::CreateAssignmentResponse = self.run("ines", Body::CreateAssignment(request));
+        let made = self.send("ines", request);
         self.file_ids.extend(made.assignment.unwrap().attachments.into_iter().map(|file| file.file_id));
     }
 
@@ -136,36 +130,22 @@ impl Scene {
         self.events.append(&mut self.class.world.events);
         self.file_ids.extend(submitted.submission.unwrap().files.into_iter().map(|file| file.file_id));
         for (assignment, text) in [("hw1", "text-of-bob"), ("past", "late-words-of-bob")] {
-            let request = v1::SubmitRequest {
-                course: COURSE.into(),
-                assignment: assignment.into(),
-                text: text.into(),
-                comment: "comment-of-bob".into(),
-                ..v1::SubmitRequest::default()
-            };
-            self.run::<v1::SubmitResponse>("bob", Body::Submit(request));
+            let request = v1::SubmitRequest { text: text.into(), comment: "comment-of-bob".into(), ..on(assignment) };
+            self.send("bob", request);
         }
         let pledge = self.class.pledge("bob", "hw1", &[("file-of-bob.txt", b"more")]).unwrap();
         self.upload_ids.push(pledge.upload.unwrap().upload_id);
-        let draft = v1::SaveDraftRequest {
-            course: COURSE.into(),
-            assignment: "hw1".into(),
-            text: "draft-of-bob".into(),
-            ..v1::SaveDraftRequest::default()
-        };
-        self.run::<v1::SaveDraftResponse>("bob", Body::SaveDraft(draft));
+        self.send("bob", v1::SaveDraftRequest { text: "draft-of-bob".into(), ..on("hw1") });
         for (user, attempt) in [("ada", 0), ("bob", 2)] {
             let grade = v1::SetGradeRequest {
-                course: COURSE.into(),
-                assignment: "hw1".into(),
                 user: user.into(),
                 score: 7,
                 feedback: "feedback-that-is-hidden".into(),
                 reason: "reason-in-the-audit".into(),
                 attempt,
-                ..v1::SetGradeRequest::default()
+                ..on("hw1")
             };
-            self.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade));
+            self.send("tom", grade);
         }
         self.add_feedback_files();
         self.add_rubric();
@@ -179,13 +159,7 @@ impl Scene {
             points: 5,
             ..v1::Criterion::default()
         };
-        let request = v1::SetRubricRequest {
-            course: COURSE.into(),
-            assignment: "hw1".into(),
-            criteria: vec![criterion("one"), criterion("two")],
-            ..v1::SetRubricRequest::default()
-        };
-        self.run::<v1::SetRubricResponse>("ines", Body::SetRubric(request));
+        self.send("ines", v1::SetRubricRequest { criteria: vec![criterion("one"), criterion("two")], ..on("hw1") });
         let mark = |criterion: &str, comment: &str| v1::MarkChange {
             criterion: criterion.into(),
             points: Some(3),
@@ -195,23 +169,9 @@ impl Scene {
         let ada_marks = vec![mark("one", "comment-on-a-hidden-mark"), mark("two", "")];
         for (user, attempt, marks) in [("ada", 0, ada_marks), ("bob", 2, vec![mark("one", "comment-on-half-a-grade")])]
         {
-            let request = v1::SetMarksRequest {
-                course: COURSE.into(),
-                assignment: "hw1".into(),
-                user: user.into(),
-                attempt,
-                marks,
-                ..v1::SetMarksRequest::default()
-            };
-            self.run::<v1::SetMarksResponse>("tom", Body::SetMarks(request));
+            self.send("tom", v1::SetMarksRequest { user: user.into(), attempt, marks, ..on("hw1") });
         }
-        let hold = v1::HoldGradingRequest {
-            course: COURSE.into(),
-            assignment: "hw1".into(),
-            user: "bob".into(),
-            ..v1::HoldGradingRequest::default()
-        };
-        self.run::<v1::HoldGradingResponse>("tom", Body::HoldGrading(hold));
+        self.send("tom", v1::HoldGradingRequest { user: "bob".into(), ..on("hw1") });
     }
 
     /// Attaches a feedback file to ada's grade and to bob's.
@@ -229,76 +189,59 @@ impl Scene {
                 ..v1::StudentFeedback::default()
             });
         }
-        let (course, assignment) = (COURSE.into(), "hw1".into());
-        let request = v1::GiveFeedbackRequest { course, assignment, students, reason: String::new() };
-        let given: v1::GiveFeedbackResponse = self.run("tom", Body::GiveFeedback(request));
+        let given = self.send("tom", v1::GiveFeedbackRequest { students, ..on("hw1") });
         let grades = given.changes.into_iter().filter_map(|change| change.after);
         self.file_ids.extend(grades.flat_map(|grade| grade.feedback_files).map(|file| file.file_id));
     }
 
     pub(crate) fn add_threads(&mut self) {
-        let ask = |title: &str, body: &str, visibility: ThreadVisibility| {
-            Body::CreateThread(v1::CreateThreadRequest {
-                course: COURSE.into(),
-                title: title.into(),
-                body: body.into(),
-                visibility: visibility.into(),
-                ..v1::CreateThreadRequest::default()
-            })
+        let ask = |title: &str, body: &str, visibility: ThreadVisibility| v1::CreateThreadRequest {
+            title: title.into(),
+            body: body.into(),
+            visibility: visibility.into(),
+            ..cs101()
         };
         let private = ("title-of-bobs-private-question", "words-of-bobs-private-question");
-        self.run::<v1::CreateThreadResponse>("bob", ask(private.0, private.1, ThreadVisibility::Private));
-        self.run::<v1::CreateThreadResponse>("bob", ask("title-of-an-open-question", "Why?", ThreadVisibility::Course));
-        let announcement = v1::CreateAnnouncementRequest {
-            course: COURSE.into(),
-            title: "News".into(),
-            body: "words-of-an-announcement".into(),
-            sections: Vec::new(),
-        };
-        self.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement));
+        self.send("bob", ask(private.0, private.1, ThreadVisibility::Private));
+        self.send("bob", ask("title-of-an-open-question", "Why?", ThreadVisibility::Course));
+        let announcement =
+            v1::CreateAnnouncementRequest { title: "News".into(), body: "words-of-an-announcement".into(), ..cs101() };
+        self.send("ines", announcement);
         self.add_tutor_answer();
         let open = ("title-of-what-was-made-private", "Is 42 right?");
-        self.run::<v1::CreateThreadResponse>("bob", ask(open.0, open.1, ThreadVisibility::Course));
+        self.send("bob", ask(open.0, open.1, ThreadVisibility::Course));
         self.moderate();
     }
 
     /// Bob posts a solution in his first public thread. Tom hides that message and makes bob's second public thread
     /// private.
     pub(crate) fn moderate(&mut self) {
-        let course = || COURSE.to_owned();
-        let reply = v1::ReplyThreadRequest { course: course(), number: 2, body: "solution-that-was-taken-down".into() };
-        self.run::<v1::ReplyThreadResponse>("bob", Body::ReplyThread(reply));
-        let hide = v1::HideMessageRequest { course: course(), number: 2, message: 2, ..Default::default() };
-        self.run::<v1::HideMessageResponse>("tom", Body::HideMessage(hide));
-        let make_private = v1::MakeThreadPrivateRequest { course: course(), number: 4, ..Default::default() };
-        self.run::<v1::MakeThreadPrivateResponse>("tom", Body::MakeThreadPrivate(make_private));
+        self.send("bob", v1::ReplyThreadRequest { number: 2, body: "solution-that-was-taken-down".into(), ..cs101() });
+        self.send("tom", v1::HideMessageRequest { number: 2, message: 2, ..cs101() });
+        let make_private = v1::MakeThreadPrivateRequest { number: 4, ..cs101() };
+        self.send("tom", make_private);
     }
 
     /// Adds a question from bob to the tutor, with an answer that the staff haven't reviewed yet.
     pub(crate) fn add_tutor_answer(&mut self) {
         self.class.world.person("owl", v1::AccountRights { tutor: true, ..v1::AccountRights::default() });
-        let review = v1::UpdateCourseRequest {
-            course: COURSE.into(),
-            tutor_mode: Some(v1::TutorMode::Review.into()),
-            ..v1::UpdateCourseRequest::default()
-        };
-        self.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(review));
+        let review = v1::UpdateCourseRequest { tutor_mode: Some(v1::TutorMode::Review.into()), ..cs101() };
+        self.send("ines", review);
         let question = v1::CreateThreadRequest {
-            course: COURSE.into(),
             title: "Why?".into(),
             body: "Why?".into(),
             asked_of: v1::AskedOf::Tutor.into(),
-            ..v1::CreateThreadRequest::default()
+            ..cs101()
         };
-        let asked: v1::CreateThreadResponse = self.run("bob", Body::CreateThread(question));
+        let asked = self.send("bob", question);
         let answer = v1::AnswerAsTutorRequest {
-            course: COURSE.into(),
             number: asked.thread.unwrap().number,
             answers: 1,
             body: "answer-that-waits-for-approval".into(),
             answer: Some(v1::TutorAnswer { end: v1::TutorEnd::Answered.into(), ..v1::TutorAnswer::default() }),
+            ..cs101()
         };
-        self.run::<v1::AnswerAsTutorResponse>("owl", Body::AnswerAsTutor(answer));
+        self.send("owl", answer);
     }
 
     /// Creates the quiz `exam` from the first question in the question bank. Bob starts an attempt and saves an answer.
@@ -314,22 +257,15 @@ impl Scene {
             ..v1::ItemContent::default()
         };
         let items = vec![item("prompt-of-the-quiz"), item("prompt-of-an-item-nobody-was-asked")];
-        let (course, assignment) = (COURSE.to_owned(), "exam".to_owned());
-        let add = v1::CreateItemsRequest { course: course.clone(), items, drafted: false };
-        self.run::<v1::CreateItemsResponse>("ines", Body::CreateItems(add));
+        let add = v1::CreateItemsRequest { items, drafted: false, ..cs101() };
+        self.send("ines", add);
         let settings = v1::AssignmentSettings {
             title: "The exam".into(),
             submission_types: vec![SubmissionType::Quiz.into()],
             published: true,
             ..v1::AssignmentSettings::default()
         };
-        let request = v1::CreateAssignmentRequest {
-            course: course.clone(),
-            slug: assignment.clone(),
-            settings: Some(settings),
-            ..v1::CreateAssignmentRequest::default()
-        };
-        self.run::<v1::CreateAssignmentResponse>("ines", Body::CreateAssignment(request));
+        self.send("ines", v1::CreateAssignmentRequest { slug: "exam".into(), settings: Some(settings), ..cs101() });
         let settings = v1::QuizSettings {
             entries: vec![v1::QuizEntry { item: 1, ..v1::QuizEntry::default() }],
             scores: v1::ResultsWhen::AfterClose.into(),
@@ -338,34 +274,19 @@ impl Scene {
             exam: true,
             ..v1::QuizSettings::default()
         };
-        let set = v1::SetQuizRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            settings: Some(settings),
-            ..v1::SetQuizRequest::default()
-        };
-        self.run::<v1::SetQuizResponse>("ines", Body::SetQuiz(set));
-        let start = v1::StartQuizAttemptRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            access_code: "code-of-the-quiz".into(),
-        };
-        self.run::<v1::StartQuizAttemptResponse>("bob", Body::StartQuizAttempt(start));
+        self.send("ines", v1::SetQuizRequest { settings: Some(settings), ..on("exam") });
+        self.send("bob", v1::StartQuizAttemptRequest { access_code: "code-of-the-quiz".into(), ..on("exam") });
         let save = v1::SaveAnswerRequest {
-            course,
-            assignment,
             attempt: 1,
             number: 1,
             answer: Some(v1::Answer { text: "answer-of-bob-in-the-quiz".into(), ..v1::Answer::default() }),
-            base_revision: 0,
+            ..on("exam")
         };
-        self.run::<v1::SaveAnswerResponse>("bob", Body::SaveAnswer(save));
+        self.send("bob", save);
     }
 
     /// Submits bob's quiz attempt.
     pub(crate) fn finish_quiz(&mut self) {
-        let (course, assignment) = (COURSE.to_owned(), "exam".to_owned());
-        let finish = v1::FinishQuizAttemptRequest { course, assignment, attempt: 1 };
-        self.run::<v1::FinishQuizAttemptResponse>("bob", Body::FinishQuizAttempt(finish));
+        self.send("bob", v1::FinishQuizAttemptRequest { attempt: 1, ..on("exam") });
     }
 }

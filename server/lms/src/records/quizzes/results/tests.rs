@@ -1,9 +1,9 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::QuizSettings;
 use prost::Message;
 
 use super::*;
+use crate::fixture::on;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add_items, chosen, item, settings, single, typed};
 
 /// Returns whether ada can see the questions, scores and right answers of her finished attempt.
@@ -17,8 +17,7 @@ fn visible_parts(exam: &Exam) -> (bool, bool, bool) {
 
 /// Posts everyone's grades, or hides them.
 fn post(exam: &mut Exam, hide: bool) {
-    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "q1".into(), hide, ..Default::default() };
-    exam.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    exam.class.send("ines", v1::PostGradesRequest { hide, ..on("q1") }).unwrap();
 }
 
 fn set_visibility(exam: &mut Exam, scores: ResultsWhen, answers: ResultsWhen) {
@@ -148,14 +147,7 @@ fn only_staff_see_other_students_attempts() {
     assert_eq!(exam.attempt("bob", "ada", 1), Err("WRONG_ROLE".into()));
     assert_eq!(exam.attempt("bob", "", 1), Err("NOT_FOUND".into()));
     assert_eq!(exam.attempt("tom", "ada", 1).unwrap().questions[0].item, 1);
-    let request = v1::ListQuizAttemptsRequest { course: "cs101".into(), assignment: "q1".into(), ..Default::default() };
-    let listed = |who: &str| {
-        exam.class
-            .world
-            .query(who, |view| crate::requests::quizzes::attempts::list_quiz_attempts(view, &request))
-            .unwrap()
-            .attempts
-            .len()
-    };
+    let request = v1::ListQuizAttemptsRequest { ..on("q1") };
+    let listed = |who: &str| exam.class.ask(who, &request).unwrap().attempts.len();
     assert_eq!((listed("ada"), listed("bob"), listed("tom")), (1, 0, 1));
 }

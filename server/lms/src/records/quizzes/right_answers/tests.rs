@@ -1,10 +1,8 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AccountRights, AskedOf, ThreadVisibility};
 
 use super::*;
-use crate::fixture::HOUR_MS;
-use crate::requests::messages::threads::guard_answer;
-use crate::requests::quizzes::fixture::{Exam, TestResult, settings, single};
+use crate::fixture::{HOUR_MS, RunResult, cs101, on};
+use crate::requests::quizzes::fixture::{Exam, settings, single};
 
 const KEY: [u8; 32] = [5; 32];
 
@@ -17,21 +15,17 @@ fn exam() -> Exam {
 
 fn ask(exam: &mut Exam, assignment: &str, body: &str, asked_of: AskedOf) -> u64 {
     let request = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
         title: "Help".into(),
         body: body.into(),
         visibility: ThreadVisibility::Private.into(),
         asked_of: asked_of.into(),
-        ..v1::CreateThreadRequest::default()
+        ..on(assignment)
     };
-    let created: TestResult<v1::CreateThreadResponse> = exam.class.world.run("ada", Body::CreateThread(request));
-    created.unwrap().thread.unwrap().number
+    exam.class.send("ada", request).unwrap().thread.unwrap().number
 }
 
-fn guarded(exam: &Exam, who: &str, number: u64) -> TestResult<(Vec<String>, Fingerprint)> {
-    let request = v1::GuardAnswerRequest { course: "cs101".into(), number, key: KEY.to_vec() };
-    let found = exam.class.world.query(who, |view| guard_answer(view, &request))?;
+fn guarded(exam: &Exam, who: &str, number: u64) -> RunResult<(Vec<String>, Fingerprint)> {
+    let found = exam.class.ask(who, &v1::GuardAnswerRequest { number, key: KEY.to_vec(), ..cs101() })?;
     let fingerprint = Fingerprint::from_proto(KEY, &found.fingerprint.unwrap()).unwrap();
     Ok((found.quoted, fingerprint))
 }
@@ -53,8 +47,7 @@ fn detects_quoted_quiz_question() {
 fn detects_quote_split_across_messages() {
     let mut exam = exam();
     let number = ask(&mut exam, "", "what about", AskedOf::Tutor);
-    let reply = v1::ReplyThreadRequest { course: "cs101".into(), number, body: "ITEM_KIND_NUMERIC?".into() };
-    exam.class.world.run::<v1::ReplyThreadResponse>("ada", Body::ReplyThread(reply)).unwrap();
+    exam.class.by("ada").reply(number, "ITEM_KIND_NUMERIC?").unwrap();
     assert_eq!(guarded(&exam, "owl", number).unwrap().0, ["q1"]);
 }
 
@@ -78,13 +71,7 @@ fn guards_all_answers_until_quiz_closes() {
 fn shared_question_is_guarded_for_both_quizzes() {
     let mut exam = exam();
     exam.class.assignment("q2", 0, |it| it.submission_types = vec![v1::SubmissionType::Quiz.into()]);
-    let request = v1::SetQuizRequest {
-        course: "cs101".into(),
-        assignment: "q2".into(),
-        settings: Some(settings(vec![single(3)])),
-        ..v1::SetQuizRequest::default()
-    };
-    exam.class.world.run::<v1::SetQuizResponse>("tom", Body::SetQuiz(request)).unwrap();
+    exam.class.send("tom", v1::SetQuizRequest { settings: Some(settings(vec![single(3)])), ..on("q2") }).unwrap();
     for about in ["q1", "q2"] {
         let number = ask(&mut exam, about, "I do not understand the number.", AskedOf::Tutor);
         assert!(guarded(&exam, "owl", number).unwrap().1.has_number("3.14"), "{about}");
@@ -117,6 +104,6 @@ fn rejects_wrong_caller_thread_or_key() {
     }
     let with_staff = ask(&mut exam, "", "what about ITEM_KIND_NUMERIC?", AskedOf::Instructor);
     assert_eq!(guarded(&exam, "owl", with_staff).unwrap_err(), "NOT_FOUND");
-    let request = v1::GuardAnswerRequest { course: "cs101".into(), number, key: vec![1; 16] };
-    assert_eq!(exam.class.world.query("owl", |view| guard_answer(view, &request)).unwrap_err(), "INVALID_ARGUMENT");
+    let request = v1::GuardAnswerRequest { number, key: vec![1; 16], ..cs101() };
+    assert_eq!(exam.class.ask("owl", &request).unwrap_err(), "INVALID_ARGUMENT");
 }

@@ -2,8 +2,8 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{EnrollmentType, ListAuditRequest};
 
 use super::*;
+use crate::fixture::RunResult;
 use crate::records::account::{by_sis_id, by_username};
-use crate::requests::grading::audit;
 use crate::store::levels;
 use crate::store::tables::Table;
 use crate::testing::World;
@@ -19,30 +19,25 @@ fn world() -> World {
 }
 
 fn create(username: &str) -> CreateUserRequest {
-    CreateUserRequest { username: username.into(), name: "Somebody".into(), ..CreateUserRequest::default() }
+    CreateUserRequest { username: username.into(), name: "Somebody".into(), ..Default::default() }
 }
 
 fn update(user: &str, state: UserState) -> UpdateUserRequest {
     UpdateUserRequest { user: user.into(), state: Some(state.into()), reason: "why".into(), ..Default::default() }
 }
 
-fn run_update(world: &mut World, by: &str, request: UpdateUserRequest) -> std::result::Result<User, String> {
-    let response: UpdateUserResponse = world.run(by, Body::UpdateUser(request))?;
-    Ok(response.user.unwrap())
+fn run_update(world: &mut World, by: &str, request: UpdateUserRequest) -> RunResult<User> {
+    Ok(world.send(by, request)?.user.unwrap())
 }
 
-fn bootstrap_command() -> Body {
-    Body::FoundCluster(FoundCluster {
-        cluster_id: "c1".into(),
-        admin_username: "Root".into(),
-        admin_code_hash: vec![7; 32],
-    })
+fn bootstrap_command() -> FoundCluster {
+    FoundCluster { cluster_id: "c1".into(), admin_username: "Root".into(), admin_code_hash: vec![7; 32] }
 }
 
 #[test]
 fn bootstrap_invites_first_admin_once() {
     let mut world = World::new();
-    assert_eq!(world.run::<()>("", bootstrap_command()), Ok(()));
+    assert_eq!(world.send("", bootstrap_command()), Ok(()));
     let cluster = lookup::cluster(&world.store).unwrap();
     assert_eq!(
         (cluster.cluster_id.as_str(), cluster.feature_level),
@@ -55,18 +50,17 @@ fn bootstrap_invites_first_admin_once() {
     assert_eq!(record.code_expires_at_ms, world.now_ms + BOOTSTRAP_CODE_LIFETIME_MS);
     let user = record.user.unwrap();
     assert_eq!((user.state(), user.rights), (UserState::Invited, Some(ADMIN)));
-    assert_eq!(world.run::<()>("", bootstrap_command()), Err("WRONG_STATE".into()));
+    assert_eq!(world.send("", bootstrap_command()), Err("WRONG_STATE".into()));
 }
 
 #[test]
 fn create_user_validates_fields() {
     let mut world = world();
     let request = CreateUserRequest { sis_user_id: "S1".into(), email: "bob@example.org".into(), ..create(" Bob.X ") };
-    let response: CreateUserResponse = world.run("root", Body::CreateUser(request.clone())).unwrap();
-    let user = response.user.unwrap();
+    let user = world.send("root", request.clone()).unwrap().user.unwrap();
     assert_eq!((user.username.as_str(), user.state()), ("bob.x", UserState::Invited));
     assert_eq!(by_sis_id(&world.store, "S1").unwrap().unwrap().user, Some(user));
-    let mut refused = |request| world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap_err();
+    let mut refused = |request| world.send("root", request).unwrap_err();
     assert_eq!(refused(request.clone()), "DUPLICATE_NAME");
     assert_eq!(refused(CreateUserRequest { username: "carl".into(), ..request }), "DUPLICATE_NAME");
     for username in ["", "=cmd", "a b", "ä", &"x".repeat(65)] {
@@ -79,9 +73,9 @@ fn create_user_validates_fields() {
 #[test]
 fn only_admins_manage_accounts() {
     let mut world = world();
-    assert_eq!(world.run::<CreateUserResponse>("ada", Body::CreateUser(create("bob"))), Err("WRONG_ROLE".into()));
+    assert_eq!(world.send("ada", create("bob")), Err("WRONG_ROLE".into()));
     assert_eq!(run_update(&mut world, "ada", update("root", UserState::Suspended)), Err("WRONG_ROLE".into()));
-    let listed = world.query("ada", |view| list_users(view, &ListUsersRequest::default()));
+    let listed = world.ask("ada", &ListUsersRequest::default());
     assert_eq!(listed.unwrap_err(), "WRONG_ROLE");
 }
 
@@ -91,7 +85,7 @@ fn users_can_only_change_own_time_zone() {
     let zone = |user: &str| UpdateUserRequest {
         user: user.into(),
         time_zone: Some("Asia/Tokyo".into()),
-        ..UpdateUserRequest::default()
+        ..Default::default()
     };
     assert_eq!(run_update(&mut world, "ada", zone("ada")).unwrap().time_zone, "Asia/Tokyo");
     let name = Some("Augusta".to_owned());
@@ -99,7 +93,7 @@ fn users_can_only_change_own_time_zone() {
         zone("root"),
         zone("nobody"),
         UpdateUserRequest { name: name.clone(), ..zone("ada") },
-        UpdateUserRequest { user: "ada".into(), name, ..UpdateUserRequest::default() },
+        UpdateUserRequest { user: "ada".into(), name, ..Default::default() },
     ] {
         assert_eq!(run_update(&mut world, "ada", request), Err("WRONG_ROLE".into()));
     }
@@ -125,7 +119,7 @@ fn changing_sis_id_frees_old_id() {
         user: user.into(),
         sis_user_id: Some(id.into()),
         reason: "a slip".into(),
-        ..UpdateUserRequest::default()
+        ..Default::default()
     };
     assert_eq!(run_update(&mut world, "root", sis_id("ada", " S7 ")).unwrap().sis_user_id, "S7");
     let owner = |world: &World, id: &str| {
@@ -140,7 +134,7 @@ fn changing_sis_id_frees_old_id() {
         run_update(&mut world, "root", sis_id(user, "")).expect("empty SIS ids don't conflict");
     }
     assert_eq!((owner(&world, "S7"), owner(&world, "sis-ada"), owner(&world, "")), (None, None, None));
-    let trail = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let trail = world.ask("root", &ListAuditRequest::default()).unwrap().entries;
     let first = trail.last().unwrap();
     let fields = (&*first.action, &*first.subject, &*first.before, &*first.after, &*first.reason);
     assert_eq!(fields, ("account.sis-id", "ada", "sis-ada", "S7", "a slip"));
@@ -153,14 +147,14 @@ fn demoted_admin_loses_rights_immediately() {
     let request =
         UpdateUserRequest { user: "second".into(), rights: Some(AccountRights::default()), ..Default::default() };
     run_update(&mut world, "root", request).unwrap();
-    assert_eq!(world.run::<CreateUserResponse>("second", Body::CreateUser(create("bob"))), Err("WRONG_ROLE".into()));
+    assert_eq!(world.send("second", create("bob")), Err("WRONG_ROLE".into()));
 }
 
 #[test]
 fn suspension_revokes_tokens_and_is_reversible() {
     let mut world = world();
     run_update(&mut world, "root", update("ada", UserState::Suspended)).unwrap();
-    let asked = world.query("ada", |view| get_user(view, &GetUserRequest { user: "ada".into() }));
+    let asked = world.ask("ada", &GetUserRequest { user: "ada".into() });
     assert_eq!(asked.unwrap_err(), "NOT_SIGNED_IN");
     assert_eq!(run_update(&mut world, "root", update("ada", UserState::Invited)), Err("WRONG_STATE".into()));
     assert_eq!(run_update(&mut world, "root", update("ada", UserState::Active)).unwrap().state(), UserState::Active);
@@ -169,7 +163,7 @@ fn suspension_revokes_tokens_and_is_reversible() {
 #[test]
 fn unused_account_cannot_be_set_active() {
     let mut world = world();
-    world.run::<CreateUserResponse>("root", Body::CreateUser(create("bob"))).unwrap();
+    world.send("root", create("bob")).unwrap();
     assert_eq!(run_update(&mut world, "root", update("bob", UserState::Active)), Err("WRONG_STATE".into()));
     run_update(&mut world, "root", update("bob", UserState::Suspended)).unwrap();
     assert_eq!(run_update(&mut world, "root", update("bob", UserState::Invited)).unwrap().state(), UserState::Invited);
@@ -178,7 +172,7 @@ fn unused_account_cannot_be_set_active() {
 #[test]
 fn reinstated_unused_account_becomes_invited() {
     let mut world = world();
-    world.run::<CreateUserResponse>("root", Body::CreateUser(create("bob"))).unwrap();
+    world.send("root", create("bob")).unwrap();
     run_update(&mut world, "root", update("bob", UserState::Suspended)).unwrap();
     let reinstate = update("bob", UserState::Active);
     assert_eq!(run_update(&mut world, "root", reinstate).unwrap().state(), UserState::Invited);
@@ -210,7 +204,7 @@ fn deleting_account_keeps_record_but_deactivates_enrollments() {
     assert_eq!(enrollment.state(), EnrollmentState::Inactive);
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().student_count, 0);
     assert_eq!(run_update(&mut world, "root", update("ada", UserState::Active)), Err("WRONG_STATE".into()));
-    assert_eq!(world.run::<CreateUserResponse>("root", Body::CreateUser(create("ada"))), Err("DUPLICATE_NAME".into()));
+    assert_eq!(world.send("root", create("ada")), Err("DUPLICATE_NAME".into()));
 }
 
 #[test]
@@ -218,7 +212,7 @@ fn changes_to_rights_and_state_are_audited() {
     let mut world = world();
     let request = UpdateUserRequest { rights: Some(ADMIN), ..update("ada", UserState::Suspended) };
     run_update(&mut world, "root", request).unwrap();
-    let entries = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let entries = world.ask("root", &ListAuditRequest::default()).unwrap().entries;
     let fields: Vec<_> =
         entries.iter().map(|it| (&*it.action, &*it.subject, &*it.before, &*it.after, &*it.reason)).collect();
     assert_eq!(
@@ -237,8 +231,7 @@ fn account_is_visible_to_its_owner_and_to_admins_and_staff() {
         let user_id = world.person(username, AccountRights::default());
         world.enroll(&course_id, &user_id, kind);
     }
-    let sees =
-        |by: &str, user: &str| world.query(by, |view| get_user(view, &GetUserRequest { user: user.into() })).is_ok();
+    let sees = |by: &str, user: &str| world.ask(by, &GetUserRequest { user: user.into() }).is_ok();
     assert!(sees("bob", "bob") && sees("root", "bob") && sees("ta", "bob"));
     assert!(!sees("eve", "bob") && !sees("ta", "ada") && !sees("bob", "ta") && !sees("bob", "nobody"));
 }
@@ -256,7 +249,7 @@ fn get_user_lists_only_visible_courses() {
         }
     }
     let courses = |by: &str| {
-        let answer = world.query(by, |view| get_user(view, &GetUserRequest { user: "bob".into() })).unwrap();
+        let answer = world.ask(by, &GetUserRequest { user: "bob".into() }).unwrap();
         answer.enrollments.into_iter().map(|it| it.course_slug).collect::<Vec<_>>()
     };
     assert_eq!(courses("root"), ["cs101", "hist1"]);
@@ -272,7 +265,7 @@ fn user_list_is_sorted_filtered_and_paginated() {
     }
     let list = |contains: &str, page_size, page_token: &str| {
         let request = ListUsersRequest { contains: contains.into(), page_size, page_token: page_token.into() };
-        let response = world.query("root", |view| list_users(view, &request)).unwrap();
+        let response = world.ask("root", &request).unwrap();
         let names: Vec<_> = response.users.into_iter().map(|user| user.username).collect();
         (names.join(" "), response.next_page_token)
     };
@@ -286,11 +279,8 @@ fn user_list_is_sorted_filtered_and_paginated() {
 #[test]
 fn admin_changes_username() {
     let mut world = world();
-    let rename = |user: &str, to: &str| UpdateUserRequest {
-        user: user.into(),
-        username: Some(to.into()),
-        ..UpdateUserRequest::default()
-    };
+    let rename =
+        |user: &str, to: &str| UpdateUserRequest { user: user.into(), username: Some(to.into()), ..Default::default() };
     assert_eq!(levels::required_level(&Body::UpdateUser(rename("ada", "dan"))), levels::USERNAME_CHANGES);
     assert_eq!(run_update(&mut world, "ada", rename("ada", "dan")), Err("WRONG_ROLE".into()));
     assert_eq!(run_update(&mut world, "root", rename("ada", "Root")), Err("DUPLICATE_NAME".into()));

@@ -1,12 +1,9 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{SetAdminCode, SetCodes, TouchToken as Touch, UserCode};
-use lectern_proto::v1::{
-    AccountRights, CreateUserRequest, CreateUserResponse, EnrollmentType, IssueAdminCodeRequest,
-    IssueAdminCodeResponse, IssueCodesResponse, UpdateUserRequest, UpdateUserResponse,
-};
+use lectern_proto::v1::{AccountRights, CreateUserRequest, EnrollmentType, IssueAdminCodeRequest, UpdateUserRequest};
 
 use super::*;
 use crate::access::enrollment;
+use crate::fixture::{RunResult, cs101};
 use crate::store::tables::Table;
 use crate::testing::{World, token};
 
@@ -29,13 +26,7 @@ fn id(world: &World, username: &str) -> String {
     record(world, username).user.unwrap().user_id
 }
 
-fn issue(
-    world: &mut World,
-    by: &str,
-    username: &str,
-    version: u64,
-    token_id: Vec<u8>,
-) -> Result<SignInResponse, String> {
+fn issue(world: &mut World, by: &str, username: &str, version: u64, token_id: Vec<u8>) -> RunResult<SignInResponse> {
     let request = IssueToken {
         user_id: id(world, username),
         password_version: version,
@@ -43,21 +34,15 @@ fn issue(
         name: "laptop".into(),
         lifetime_ms: DAY_MS,
     };
-    world.run(by, Body::IssueToken(request))
+    world.send(by, request)
 }
 
 fn set_code(world: &mut World, username: &str, code_hash: Vec<u8>) {
     let codes = vec![UserCode { user_id: id(world, username), code_hash }];
-    let request = SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false };
-    world.run::<IssueCodesResponse>("root", Body::SetCodes(request)).unwrap();
+    world.send("root", SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false }).unwrap();
 }
 
-fn activate(
-    world: &mut World,
-    username: &str,
-    code_hash: Vec<u8>,
-    token_id: Vec<u8>,
-) -> Result<SignInResponse, String> {
+fn activate(world: &mut World, username: &str, code_hash: Vec<u8>, token_id: Vec<u8>) -> RunResult<SignInResponse> {
     let request = ActivateAccount {
         user_id: id(world, username),
         code_hash,
@@ -66,20 +51,17 @@ fn activate(
         token_name: "laptop".into(),
         token_lifetime_ms: DAY_MS,
     };
-    world.run("", Body::ActivateAccount(request))
+    world.send("", request)
 }
 
 fn suspend(world: &mut World, username: &str) {
     let state = Some(UserState::Suspended.into());
-    let request = UpdateUserRequest { user: username.into(), state, ..UpdateUserRequest::default() };
-    world.run::<UpdateUserResponse>("root", Body::UpdateUser(request)).unwrap();
+    world.send("root", UpdateUserRequest { user: username.into(), state, ..Default::default() }).unwrap();
 }
 
 fn own_tokens(world: &World, username: &str) -> Vec<Token> {
-    world.query(username, |view| list_tokens(view, &ListTokensRequest::default())).unwrap().tokens
+    world.ask(username, &ListTokensRequest::default()).unwrap().tokens
 }
-
-type Result<T, E> = std::result::Result<T, E>;
 
 #[test]
 fn sign_in_response_omits_token_secret() {
@@ -108,7 +90,7 @@ fn code_from_operator_reactivates_suspended_admin() {
     let issue_admin_code = |world: &mut World| {
         let request = Some(IssueAdminCodeRequest { username: "boss".into(), create: false });
         let code = SetAdminCode { operator: "grace".into(), request, code_hash: vec![8; 32], lifetime_ms: DAY_MS };
-        world.run::<IssueAdminCodeResponse>("", Body::SetAdminCode(code)).unwrap();
+        world.send("", code).unwrap();
     };
     issue_admin_code(&mut world);
     assert_eq!(
@@ -147,7 +129,7 @@ fn sign_in_evicts_least_recently_used_token() {
         issue(&mut world, "", "ada", 1, vec![n; 32]).unwrap();
     }
     world.now_ms += 1;
-    world.run::<()>("ada", Body::TouchToken(Touch {})).unwrap();
+    world.send("ada", Touch {}).unwrap();
     issue(&mut world, "", "ada", 1, vec![100; 32]).unwrap();
     let valid = |token_id: &[u8]| Actor::by_token(&world.store, token_id, world.now_ms).is_ok();
     assert!(!valid(&[1; 32]) && valid(&[2; 32]) && valid(&[100; 32]) && valid(&[200; 32]) && valid(&token("ada")));
@@ -170,15 +152,10 @@ fn rejects_named_tokens_over_limit() {
 fn activation_consumes_code_and_activates_enrollments() {
     let mut world = world();
     let course_id = world.course("cs101");
-    let request = CreateUserRequest { username: "bob".into(), name: "Bob".into(), ..Default::default() };
-    world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
-    let enroll = lectern_proto::v1::EnrollRequest {
-        course: "cs101".into(),
-        user: "bob".into(),
-        r#type: EnrollmentType::Student.into(),
-        ..Default::default()
-    };
-    world.run::<lectern_proto::v1::EnrollResponse>("root", Body::Enroll(enroll)).unwrap();
+    world.send("root", CreateUserRequest { username: "bob".into(), name: "Bob".into(), ..Default::default() }).unwrap();
+    let enroll =
+        lectern_proto::v1::EnrollRequest { user: "bob".into(), r#type: EnrollmentType::Student.into(), ..cs101() };
+    world.send("root", enroll).unwrap();
     set_code(&mut world, "bob", vec![9; 32]);
     assert_eq!(activate(&mut world, "bob", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     let response = activate(&mut world, "bob", vec![9; 32], vec![1; 32]).unwrap();
@@ -221,13 +198,12 @@ fn password_reset_leaves_invitations_pending() {
     let mut world = world();
     let course_id = world.course("cs101");
     let invite = lectern_proto::v1::EnrollRequest {
-        course: "cs101".into(),
         user: "ada".into(),
         r#type: EnrollmentType::Student.into(),
         invite: true,
-        ..Default::default()
+        ..cs101()
     };
-    world.run::<lectern_proto::v1::EnrollResponse>("root", Body::Enroll(invite)).unwrap();
+    world.send("root", invite).unwrap();
     set_code(&mut world, "ada", vec![9; 32]);
     activate(&mut world, "ada", vec![9; 32], vec![1; 32]).unwrap();
     let enrollment = enrollment::find(&world.store, &course_id, &id(&world, "ada")).unwrap().unwrap();
@@ -238,27 +214,27 @@ fn password_reset_leaves_invitations_pending() {
 fn password_change_revokes_other_tokens() {
     let mut world = world();
     issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
-    let set = |version| Body::SetPassword(SetPassword { old_password_version: version, password_hash: "$new".into() });
-    world.run::<ChangePasswordResponse>("ada", set(1)).unwrap();
+    let set = |version| SetPassword { old_password_version: version, password_hash: "$new".into() };
+    world.send("ada", set(1)).unwrap();
     let tokens = own_tokens(&world, "ada");
     assert_eq!(tokens.len(), 1);
     assert!(tokens[0].current);
-    assert_eq!(world.run::<ChangePasswordResponse>("ada", set(1)), Err("BAD_CREDENTIALS".into()));
-    assert_eq!(world.run::<ChangePasswordResponse>("", set(2)), Err("NOT_SIGNED_IN".into()));
+    assert_eq!(world.send("ada", set(1)), Err("BAD_CREDENTIALS".into()));
+    assert_eq!(world.send("", set(2)), Err("NOT_SIGNED_IN".into()));
 }
 
 #[test]
 fn only_owner_or_admin_can_revoke_token() {
     let mut world = world();
     world.person("eve", AccountRights::default());
-    let revoke = |who: &str| Body::RevokeToken(RevokeTokenRequest { token_id: to_hex(token(who)) });
-    assert_eq!(world.run::<RevokeTokenResponse>("eve", revoke("ada")), Err("NOT_FOUND".into()));
-    world.run::<RevokeTokenResponse>("root", revoke("ada")).unwrap();
-    assert_eq!(world.run::<SignOutResponse>("ada", Body::SignOut(SignOutRequest {})), Err("NOT_SIGNED_IN".into()));
-    world.run::<RevokeTokenResponse>("eve", revoke("eve")).unwrap();
-    let nonsense = Body::RevokeToken(RevokeTokenRequest { token_id: "xyz".into() });
-    assert_eq!(world.run::<RevokeTokenResponse>("root", nonsense), Err("NOT_FOUND".into()));
-    world.run::<SignOutResponse>("root", Body::SignOut(SignOutRequest {})).unwrap();
+    let revoke = |who: &str| RevokeTokenRequest { token_id: to_hex(token(who)) };
+    assert_eq!(world.send("eve", revoke("ada")), Err("NOT_FOUND".into()));
+    world.send("root", revoke("ada")).unwrap();
+    assert_eq!(world.send("ada", SignOutRequest {}), Err("NOT_SIGNED_IN".into()));
+    world.send("eve", revoke("eve")).unwrap();
+    let nonsense = RevokeTokenRequest { token_id: "xyz".into() };
+    assert_eq!(world.send("root", nonsense), Err("NOT_FOUND".into()));
+    world.send("root", SignOutRequest {}).unwrap();
     assert_eq!(world.store.len(Table::Tokens), 0);
 }
 
@@ -266,8 +242,8 @@ fn only_owner_or_admin_can_revoke_token() {
 fn who_am_i_returns_user_and_time() {
     let mut world = world();
     world.now_ms += 5;
-    world.run::<()>("ada", Body::TouchToken(Touch {})).unwrap();
-    let me = world.query("ada", |view| who_am_i(view, &WhoAmIRequest {})).unwrap();
+    world.send("ada", Touch {}).unwrap();
+    let me = world.ask("ada", &WhoAmIRequest {}).unwrap();
     assert_eq!((me.user.unwrap().username.as_str(), me.now_ms), ("ada", world.now_ms));
     assert_eq!(own_tokens(&world, "ada")[0].last_used_at_ms, Some(world.now_ms));
 }
@@ -278,10 +254,10 @@ fn token_is_deleted_on_expiry() {
     issue(&mut world, "ada", "ada", 0, vec![7; HASH_BYTES]).unwrap();
     let before = world.store.len(Table::Tokens);
     world.now_ms += DAY_MS - 1;
-    world.run::<()>("", Body::Advance(lectern_proto::internal::v1::Advance::default())).unwrap();
+    world.send("", lectern_proto::internal::v1::Advance::default()).unwrap();
     assert_eq!(world.store.len(Table::Tokens), before);
     world.now_ms += 1;
-    world.run::<()>("", Body::Advance(lectern_proto::internal::v1::Advance::default())).unwrap();
+    world.send("", lectern_proto::internal::v1::Advance::default()).unwrap();
     assert_eq!(world.store.len(Table::Tokens), before - 1);
     assert_eq!(world.store.len(Table::Schedule), 0);
 }

@@ -1,14 +1,12 @@
 use lectern_proto::internal::v1::UserCode;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{
-    CreateUserRequest, CreateUserResponse, EnrollRequest, EnrollResponse, EnrollmentType, ImportRosterRequest,
-    ImportRosterResponse, ListAuditRequest, PersonRef, UpdateEnrollmentRequest, UpdateEnrollmentResponse,
-    UpdateUserRequest, UpdateUserResponse,
+    CreateUserRequest, EnrollRequest, EnrollmentType, ImportRosterRequest, ListAuditRequest, PersonRef,
+    UpdateEnrollmentRequest, UpdateUserRequest,
 };
 
 use super::*;
 use crate::access::context::Audience;
-use crate::requests::grading::audit;
+use crate::fixture::{RunResult, cs101};
 use crate::testing::World;
 
 const ADMIN: AccountRights =
@@ -26,12 +24,11 @@ fn world() -> World {
         world.enroll(&course_id, &user_id, kind);
     }
     let roster = ImportRosterRequest {
-        course: "cs101".into(),
         users_csv: "user_id,login_id,full_name\nsis-bob,bob,Bob\n".into(),
         enrollments_csv: "user_id,role\nsis-bob,student\n".into(),
-        ..ImportRosterRequest::default()
+        ..cs101()
     };
-    world.run::<ImportRosterResponse>("ines", Body::ImportRoster(roster)).unwrap();
+    world.send("ines", roster).unwrap();
     world
 }
 
@@ -41,23 +38,18 @@ fn invite(world: &mut World, username: &str, rights: AccountRights) {
         name: username.into(),
         sis_user_id: format!("sis-{username}"),
         rights: Some(rights),
-        ..CreateUserRequest::default()
+        ..Default::default()
     };
-    world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
+    world.send("root", request).unwrap();
 }
 
 fn enroll(world: &mut World, course: &str, user: &str, kind: EnrollmentType) {
     let request = EnrollRequest { course: course.into(), user: user.into(), r#type: kind.into(), ..Default::default() };
-    world.run::<EnrollResponse>("root", Body::Enroll(request)).unwrap();
+    world.send("root", request).unwrap();
 }
 
-fn issue(
-    world: &mut World,
-    by: &str,
-    course: &str,
-    usernames: &[&str],
-) -> std::result::Result<IssueCodesResponse, String> {
-    world.run(by, Body::SetCodes(codes(course, usernames, 9)))
+fn issue(world: &mut World, by: &str, course: &str, usernames: &[&str]) -> RunResult<IssueCodesResponse> {
+    world.send(by, codes(course, usernames, 9))
 }
 
 fn codes(course: &str, usernames: &[&str], hash: u8) -> SetCodes {
@@ -111,9 +103,9 @@ fn instructor_cannot_reset_student_of_other_completed_course() {
     let mut world = world();
     world.course("hist1");
     enroll(&mut world, "hist1", "bob", EnrollmentType::Student);
-    let (course, user, state) = ("hist1".into(), "bob".into(), Some(EnrollmentState::Completed.into()));
-    let complete = UpdateEnrollmentRequest { course, user, state, ..Default::default() };
-    world.run::<UpdateEnrollmentResponse>("root", Body::UpdateEnrollment(complete)).unwrap();
+    let (user, state) = ("bob".into(), Some(EnrollmentState::Completed.into()));
+    let complete = UpdateEnrollmentRequest { course: "hist1".into(), user, state, ..Default::default() };
+    world.send("root", complete).unwrap();
     assert_eq!(issue(&mut world, "ines", "cs101", &["bob"]), Err("WRONG_ROLE".into()));
 }
 
@@ -141,15 +133,14 @@ fn admin_issues_codes_unless_user_is_suspended() {
         state: Some(UserState::Suspended.into()),
         ..Default::default()
     };
-    world.run::<lectern_proto::v1::UpdateUserResponse>("root", Body::UpdateUser(suspend)).unwrap();
+    world.send("root", suspend).unwrap();
     assert_eq!(issue(&mut world, "root", "", &["ada"]), Err("ACCOUNT_INACTIVE".into()));
 }
 
-fn set_by_operator(world: &mut World, username: &str, create: bool) -> std::result::Result<IssuedCode, String> {
+fn set_by_operator(world: &mut World, username: &str, create: bool) -> RunResult<IssuedCode> {
     let request = Some(IssueAdminCodeRequest { username: username.into(), create });
     let body = SetAdminCode { operator: "grace".into(), request, code_hash: vec![8; 32], lifetime_ms: DAY_MS };
-    let response: IssueAdminCodeResponse = world.run("", Body::SetAdminCode(body))?;
-    Ok(response.code.unwrap_or_default())
+    Ok(world.send("", body)?.code.unwrap_or_default())
 }
 
 /// The audit log records the operator's name.
@@ -169,7 +160,7 @@ fn operator_issues_codes_only_for_admins() {
     let eve = account::existing(&world.store, "eve").unwrap().user.unwrap();
     assert_eq!((eve.state(), eve.rights), (UserState::Invited, Some(ADMIN)));
 
-    let audit_log = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let audit_log = world.ask("root", &ListAuditRequest::default()).unwrap().entries;
     let is_by_grace = |actor: &PersonRef| actor.username == "operator grace";
     let by_grace = audit_log.iter().filter(|entry| entry.actor.as_ref().is_some_and(is_by_grace));
     let logged: Vec<_> = by_grace.map(|entry| (&*entry.action, &*entry.subject)).collect();
@@ -205,8 +196,8 @@ fn counts_the_codes_that_only_an_admin_can_issue() {
 
 /// Returns three counts of cs101's members: those who would get a code, those whose code only an administrator can
 /// issue, and those who keep their current code.
-fn code_counts(world: &World, by: &str, renew: bool) -> std::result::Result<(usize, u32, u32), String> {
-    let request = IssueCodesRequest { course: "cs101".into(), renew, ..Default::default() };
+fn code_counts(world: &World, by: &str, renew: bool) -> RunResult<(usize, u32, u32)> {
+    let request = IssueCodesRequest { renew, ..cs101() };
     let (user_ids, others) = world.query(by, |view| people_for_codes(view, &request))?;
     Ok((user_ids.len(), others.left_out, others.kept))
 }
@@ -226,7 +217,7 @@ fn first_code_is_kept_when_two_are_issued_concurrently() {
     let mut world = world();
     let mut issue_missing = |hash: u8| {
         let missing = SetCodes { only_missing: true, ..codes("cs101", &["bob"], hash) };
-        let response: IssueCodesResponse = world.run("ines", Body::SetCodes(missing)).unwrap();
+        let response = world.send("ines", missing).unwrap();
         let bob = account::existing(&world.store, "bob").unwrap();
         (response.codes.len(), response.kept, bob.code_hash[0])
     };
@@ -237,11 +228,11 @@ fn first_code_is_kept_when_two_are_issued_concurrently() {
 fn changing_account_rights_revokes_code() {
     let mut world = world();
     issue(&mut world, "ines", "cs101", &["bob"]).unwrap();
-    let rename = UpdateUserRequest { user: "bob".into(), name: Some("Bob".into()), ..UpdateUserRequest::default() };
-    world.run::<UpdateUserResponse>("root", Body::UpdateUser(rename)).unwrap();
+    let rename = UpdateUserRequest { user: "bob".into(), name: Some("Bob".into()), ..Default::default() };
+    world.send("root", rename).unwrap();
     assert_eq!(account::existing(&world.store, "bob").unwrap().code_hash, [9; 32]);
-    let promote = UpdateUserRequest { user: "bob".into(), rights: Some(ADMIN), ..UpdateUserRequest::default() };
-    world.run::<UpdateUserResponse>("root", Body::UpdateUser(promote)).unwrap();
+    let promote = UpdateUserRequest { user: "bob".into(), rights: Some(ADMIN), ..Default::default() };
+    world.send("root", promote).unwrap();
     let record = account::existing(&world.store, "bob").unwrap();
     assert!(record.code_hash.is_empty(), "the code must not give ines admin access");
 }

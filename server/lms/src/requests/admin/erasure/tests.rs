@@ -1,19 +1,15 @@
-use lectern_proto::internal::v1::{DraftRevisionRecord, command::Body};
-use lectern_proto::{
-    POINT,
-    v1::{AccountRights, EnrollmentType},
-};
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::DraftRevisionRecord;
+use lectern_proto::v1::AccountRights;
 
-use crate::fixture::Class;
+use super::*;
+use crate::fixture::{Class, RunResult, on};
 use crate::store::lookup;
 use crate::store::tables::Table;
 
-use super::*;
-
-fn erase(class: &mut Class, who: &str, user: &str) -> std::result::Result<v1::User, String> {
+fn erase(class: &mut Class, who: &str, user: &str) -> RunResult<v1::User> {
     let request = v1::EraseUserRequest { user: user.into(), reason: "asked for it".into(), with_work: false };
-    let erased: v1::EraseUserResponse = class.world.run(who, Body::EraseUser(request))?;
-    Ok(erased.user.unwrap())
+    Ok(class.send(who, request)?.user.unwrap())
 }
 
 #[test]
@@ -32,25 +28,17 @@ fn erasure_removes_names_but_keeps_grades() {
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
     class.submission(&hw1, &ada, 1, false);
-    let draft = v1::SaveDraftRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "private thoughts".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::SaveDraftResponse>("ada", Body::SaveDraft(draft)).unwrap();
+    class.by("ada").save_draft("hw1", "private thoughts").unwrap();
     for number in 0..i64::try_from(BATCH_SIZE).unwrap() + 50 {
         let request = v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
             user: "ada".into(),
             score: number % 10 * POINT,
             attempt: 1,
             base_revision: u64::try_from(number).unwrap(),
             reason: format!("ada asked {number} times"),
-            ..Default::default()
+            ..on("hw1")
         };
-        class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+        class.send("ines", request).unwrap();
     }
     let renamed = v1::UpdateUserRequest {
         user: "ada".into(),
@@ -59,7 +47,7 @@ fn erasure_removes_names_but_keeps_grades() {
         sis_user_id: Some("S7".into()),
         ..Default::default()
     };
-    class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(renamed)).unwrap();
+    class.send("root", renamed).unwrap();
     assert_eq!(erase(&mut class, "ines", "ada").unwrap_err(), "WRONG_ROLE");
     let erased = erase(&mut class, "root", "ada").unwrap();
     assert_eq!((&*erased.name, &*erased.email, &*erased.sis_user_id), (ERASED_NAME, "", ""));
@@ -89,9 +77,8 @@ fn erasure_deletes_conflicting_draft_revisions() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     for base_revision in [0, 0].into_iter().chain(2..limits::DRAFT_REVISIONS + 3) {
-        let (course, assignment, text) = ("cs101".into(), "hw1".into(), "private thoughts".into());
-        let draft = v1::SaveDraftRequest { course, assignment, text, base_revision, ..Default::default() };
-        class.world.run::<v1::SaveDraftResponse>("ada", Body::SaveDraft(draft)).unwrap();
+        let draft = v1::SaveDraftRequest { text: "private thoughts".into(), base_revision, ..on("hw1") };
+        class.send("ada", draft).unwrap();
     }
     erase(&mut class, "root", "ada").unwrap();
     class.advance(1_000);
@@ -104,11 +91,8 @@ fn erasure_deletes_conflicting_draft_revisions() {
 fn erasing_numeric_username_keeps_logged_scores() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    let seven = class.world.person("7", AccountRights::default());
-    class.world.enroll(&class.course_id.clone(), &seven, EnrollmentType::Student);
-    let (course, assignment, user) = ("cs101".into(), "hw1".into(), "ada".into());
-    let grade = v1::SetGradeRequest { course, assignment, user, score: 7 * POINT, ..Default::default() };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(grade)).unwrap();
+    class.add_student("7");
+    class.by("ines").grade("hw1", "ada", 7).unwrap();
     erase(&mut class, "root", "7").unwrap();
     class.advance(1_000);
     let audit_log: Vec<(Vec<u8>, AuditRecord)> =
@@ -122,8 +106,7 @@ fn erasing_user_named_admin_keeps_logged_rights() {
     let rights = AccountRights { admin: true, ..AccountRights::default() };
     class.world.person("admin", rights);
     let (username, name, rights) = ("carl".into(), "Carl".into(), Some(rights));
-    let create = v1::CreateUserRequest { username, name, rights, ..Default::default() };
-    class.world.run::<v1::CreateUserResponse>("root", Body::CreateUser(create)).unwrap();
+    class.send("root", v1::CreateUserRequest { username, name, rights, ..Default::default() }).unwrap();
     erase(&mut class, "root", "admin").unwrap();
     class.advance(1_000);
     let audit_log: Vec<(Vec<u8>, AuditRecord)> =
@@ -136,7 +119,7 @@ fn erasing_user_named_admin_keeps_logged_rights() {
 fn erases_former_usernames() {
     let mut class = Class::new();
     let rename = v1::UpdateUserRequest { user: "ada".into(), username: Some("countess".into()), ..Default::default() };
-    class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(rename)).unwrap();
+    class.send("root", rename).unwrap();
     erase(&mut class, "root", "countess").unwrap();
     class.advance(1_000);
     let rows: Vec<(_, AuditRecord)> = class.world.store.records(Table::Audit, &[], None, Order::Ascending, 99).unwrap();

@@ -3,8 +3,7 @@ use lectern_proto::internal::v1::{Advance, IssueToken, SetPassword, SignInWithCl
 use lectern_proto::v1::{AccountRights, EnrollmentType, SignInResponse};
 
 use super::*;
-use crate::requests::admin::{accounts, ssh_keys};
-use crate::requests::course::{courses, home};
+use crate::fixture::RunResult;
 use crate::store::levels;
 use crate::store::tables::Table;
 use crate::testing::{World, token};
@@ -34,15 +33,15 @@ impl Fixture {
         world.enroll(&cs101, &ada, EnrollmentType::Student);
         world.enroll(&hist1, &ada, EnrollmentType::Instructor);
         world.enroll(&hist1, &bob, EnrollmentType::Student);
-        let gate = Body::AddGate(AddGate { name: "main".into(), secret_hash: vec![7; 32] });
-        assert_eq!(world.run::<()>("bob", gate.clone()), Err("WRONG_ROLE".into()));
-        let gate_id = world.run::<v1::AddGateResponse>("root", gate).unwrap().gate.unwrap().gate_id;
+        let gate = AddGate { name: "main".into(), secret_hash: vec![7; 32] };
+        assert_eq!(world.send("bob", gate.clone()), Err("WRONG_ROLE".into()));
+        let gate_id = world.send("root", gate).unwrap().gate.unwrap().gate_id;
         let fingerprint = world.run::<v1::AddSshKeyResponse>("ada", add_key(KEY)).unwrap().key.unwrap().fingerprint;
         Self { world, ada, gate_id, fingerprint }
     }
 
     /// Runs the sign-in command `body` on a new gate connection, and returns the connection.
-    fn connect(&mut self, body: Body) -> Result<GateConnection, String> {
+    fn connect(&mut self, body: Body) -> RunResult<GateConnection> {
         let connection = GateConnection { gate_id: self.gate_id.clone(), connection_id: self.world.id() };
         self.world.gate = Some(connection.clone());
         let signed_in = self.world.run::<SignInResponse>("", body);
@@ -55,7 +54,7 @@ impl Fixture {
         self.world.now_ms + limits::GATE_SIGN_IN_MS
     }
 
-    fn sign_in_with_key(&mut self, name: &str) -> Result<GateConnection, String> {
+    fn sign_in_with_key(&mut self, name: &str) -> RunResult<GateConnection> {
         let fingerprint = self.fingerprint.clone();
         self.connect(Body::SignInWithSshKey(SignInWithSshKey { fingerprint, new_token_id: token(name) }))
     }
@@ -78,8 +77,6 @@ impl Fixture {
     }
 }
 
-type Result<T, E> = std::result::Result<T, E>;
-
 #[test]
 fn gate_sign_in_has_only_student_rights() {
     let mut fixture = Fixture::new();
@@ -87,18 +84,16 @@ fn gate_sign_in_has_only_student_rights() {
     fixture.sign_in_with_password("password");
     for (name, sees_all) in [("ada", true), ("key", false), ("password", false)] {
         let world = &fixture.world;
-        let course = |course: &str| {
-            world.query(name, |view| courses::get_course(view, &v1::GetCourseRequest { course: course.into() })).is_ok()
-        };
+        let course = |course: &str| world.ask(name, &v1::GetCourseRequest { course: course.into() }).is_ok();
         assert_eq!((course("cs101"), course("hist1")), (true, sees_all), "{name}");
-        let listed = world.query(name, |view| courses::list_courses(view, &v1::ListCoursesRequest::default()));
-        let at_home = world.query(name, |view| home::get_home(view, &v1::GetHomeRequest::default()));
+        let listed = world.ask(name, &v1::ListCoursesRequest::default());
+        let at_home = world.ask(name, &v1::GetHomeRequest::default());
         let count = 1 + usize::from(sees_all);
         assert_eq!((listed.unwrap().courses.len(), at_home.unwrap().courses.len()), (count, count), "{name}");
-        let bob = world.query(name, |view| accounts::get_user(view, &v1::GetUserRequest { user: "bob".into() }));
-        let gates = world.query(name, |view| list_gates(view, &v1::ListGatesRequest {}));
+        let bob = world.ask(name, &v1::GetUserRequest { user: "bob".into() });
+        let gates = world.ask(name, &v1::ListGatesRequest {});
         assert_eq!((bob.is_ok(), gates.is_ok()), (sees_all, sees_all), "{name}");
-        let tokens = world.query(name, |view| auth::list_tokens(view, &v1::ListTokensRequest::default()));
+        let tokens = world.ask(name, &v1::ListTokensRequest::default());
         assert_eq!(tokens.unwrap().tokens.len(), if sees_all { 3 } else { 1 }, "{name}");
     }
     let rename = v1::UpdateUserRequest { user: "bob".into(), name: Some("B".into()), ..Default::default() };
@@ -119,8 +114,7 @@ fn adding_key_requires_signing_in_with_password() {
     assert_eq!(fixture.world.run::<()>("key", add_key(OTHER_KEY)), Err("WRONG_ROLE".into()));
     fixture.world.run::<()>("password", add_key(OTHER_KEY)).unwrap();
     fixture.world.run::<()>("password", add_key(OTHER_KEY)).unwrap();
-    let keys =
-        fixture.world.query("key", |view| ssh_keys::list_ssh_keys(view, &v1::ListSshKeysRequest {})).unwrap().keys;
+    let keys = fixture.world.ask("key", &v1::ListSshKeysRequest {}).unwrap().keys;
     assert_eq!(keys.len(), 2);
     assert!(keys.iter().any(|key| key.name == "ada@laptop" && key.last_used_at_ms.is_some()), "{keys:?}");
     assert_eq!(fixture.world.run::<()>("bob", add_key(KEY)), Err("DUPLICATE_NAME".into()));
@@ -134,22 +128,22 @@ fn sign_in_ends_on_disconnect_removal_or_expiry() {
     let first = fixture.sign_in_with_key("first").unwrap();
     fixture.sign_in_with_key("second").unwrap();
     fixture.sign_in_with_password("third");
-    fixture.world.run::<()>("", Body::EndGateConnection(first.clone())).unwrap();
+    fixture.world.send("", first.clone()).unwrap();
     assert!(!fixture.is_signed_in("first") && fixture.is_signed_in("second"));
     assert!(!has_sign_ins(&fixture.world.store, &first).unwrap());
 
-    let remove = Body::RemoveSshKey(v1::RemoveSshKeyRequest { fingerprint: fixture.fingerprint.clone() });
-    assert_eq!(fixture.world.run::<()>("bob", remove.clone()), Err("NOT_FOUND".into()));
-    fixture.world.run::<()>("root", remove).unwrap();
+    let remove = v1::RemoveSshKeyRequest { fingerprint: fixture.fingerprint.clone() };
+    assert_eq!(fixture.world.send("bob", remove.clone()), Err("NOT_FOUND".into()));
+    fixture.world.send("root", remove).unwrap();
     assert!(!fixture.is_signed_in("second") && fixture.is_signed_in("third"));
     assert_eq!(fixture.sign_in_with_key("again"), Err("BAD_CREDENTIALS".into()));
 
     fixture.world.now_ms = fixture.sign_in_expiry_ms();
-    fixture.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    fixture.world.send("", Advance::default()).unwrap();
     assert_eq!(fixture.row_count(Table::TokensByGate), 0);
 
     fixture.sign_in_with_password("fourth");
-    fixture.world.run::<()>("root", Body::RemoveGate(v1::RemoveGateRequest { name: "main".into() })).unwrap();
+    fixture.world.send("root", v1::RemoveGateRequest { name: "main".into() }).unwrap();
     assert!(!fixture.is_signed_in("fourth") && fixture.is_signed_in("ada"));
     assert_eq!(fixture.connect(Body::IssueToken(fixture.token_request("fifth", 1))), Err("WRONG_ROLE".into()));
 }
@@ -181,7 +175,7 @@ fn password_change_or_erasure_removes_keys() {
 fn ssh_keys_require_gate_and_feature_level() {
     let mut fixture = Fixture::new();
     let sign_in = SignInWithSshKey { fingerprint: fixture.fingerprint.clone(), new_token_id: token("key") };
-    assert_eq!(fixture.world.run::<()>("", Body::SignInWithSshKey(sign_in)), Err("WRONG_ROLE".into()));
+    assert_eq!(fixture.world.send("", sign_in), Err("WRONG_ROLE".into()));
     for body in [add_key(KEY), Body::AddGate(AddGate::default())] {
         assert_eq!(levels::required_level(&body), levels::SSH);
     }
@@ -203,7 +197,7 @@ fn key_expires_with_provider_sign_in() {
             token_lifetime_ms: LIFETIME_MS,
             ..SignInWithClaims::default()
         };
-        fixture.world.run::<SignInResponse>("", Body::SignInWithClaims(claims)).unwrap();
+        fixture.world.send("", claims).unwrap();
         if round == "first" {
             let added = fixture.world.run::<v1::AddSshKeyResponse>(round, add_key(OTHER_KEY)).unwrap();
             fixture.fingerprint = added.key.unwrap().fingerprint;

@@ -1,12 +1,11 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{SetCodes, UserCode};
 use lectern_proto::v1::{
-    AccountRights, CreateUserRequest, CreateUserResponse, EnrollmentState, EnrollmentType, EraseUserRequest,
-    EraseUserResponse, IssueCodesResponse, UpdateUserRequest, UpdateUserResponse,
+    AccountRights, CreateUserRequest, EnrollmentState, EnrollmentType, EraseUserRequest, UpdateUserRequest,
 };
 
 use super::*;
 use crate::access::enrollment;
+use crate::fixture::RunResult;
 use crate::store::tables::Table;
 use crate::testing::World;
 
@@ -25,9 +24,9 @@ fn world() -> World {
             username: username.into(),
             sis_user_id: sis_user_id.into(),
             name: format!("Name of {username}"),
-            ..CreateUserRequest::default()
+            ..Default::default()
         };
-        world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
+        world.send("root", request).unwrap();
     }
     world
 }
@@ -47,10 +46,9 @@ fn claims(subject: &str, username: &str, sis_user_id: &str) -> SignInWithClaims 
     }
 }
 
-fn sign_in(world: &mut World, claims: SignInWithClaims) -> std::result::Result<User, String> {
+fn sign_in(world: &mut World, claims: SignInWithClaims) -> RunResult<User> {
     let new_token_id = blake3::hash(&world.index.to_be_bytes()).as_bytes().to_vec();
-    let body = Body::SignInWithClaims(SignInWithClaims { new_token_id, ..claims });
-    world.run::<SignInResponse>("", body).map(|response| response.user.unwrap())
+    world.send("", SignInWithClaims { new_token_id, ..claims }).map(|response| response.user.unwrap())
 }
 
 fn record(world: &World, username: &str) -> UserRecord {
@@ -76,8 +74,7 @@ fn first_sign_in_activates_account_and_enrollment() {
     let value = Some(crate::store::encode(&enrollment));
     world.store.commit(vec![crate::Change { table: Table::Enrollments, key, value }]);
     let codes = vec![UserCode { user_id: ada.clone(), code_hash: vec![7; 32] }];
-    let codes = SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false };
-    world.run::<IssueCodesResponse>("root", Body::SetCodes(codes)).unwrap();
+    world.send("root", SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false }).unwrap();
 
     // The provider has a different username for ada, but the SIS id and the name match.
     let user =
@@ -136,8 +133,8 @@ fn right_to_create_courses_depends_on_group_membership() {
     assert!(may_create(sign_in(&mut world, staff.clone()).unwrap()));
     assert!(!may_create(sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap()));
     let rights = Some(AccountRights { course_creator: true, ..AccountRights::default() });
-    let by_hand = UpdateUserRequest { user: "bob".into(), rights, ..UpdateUserRequest::default() };
-    world.run::<UpdateUserResponse>("root", Body::UpdateUser(by_hand)).unwrap();
+    let by_hand = UpdateUserRequest { user: "bob".into(), rights, ..Default::default() };
+    world.send("root", by_hand).unwrap();
     assert!(may_create(sign_in(&mut world, staff).unwrap()));
     assert!(
         may_create(sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap()),
@@ -157,9 +154,13 @@ fn unknown_groups_keep_right_to_create_courses() {
 fn sis_id_matches_without_leading_zeros() {
     let mut world = world();
     for (username, sis_id) in [("zoe", "0020815"), ("one", "07"), ("two", "007")] {
-        let (username, sis_user_id, name) = (username.into(), sis_id.into(), "other of the directory".into());
-        let request = CreateUserRequest { username, sis_user_id, name, ..CreateUserRequest::default() };
-        world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
+        let request = CreateUserRequest {
+            username: username.into(),
+            sis_user_id: sis_id.into(),
+            name: "other of the directory".into(),
+            ..Default::default()
+        };
+        world.send("root", request).unwrap();
     }
     let zoe = sign_in(&mut world, claims("uuid-1", "zoe", "20815")).unwrap();
     assert_eq!([zoe.username, zoe.sis_user_id], ["zoe", "0020815"]);
@@ -187,11 +188,11 @@ fn rejects_suspended_and_erased_users() {
     let mut world = world();
     sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap();
     let state = Some(UserState::Suspended.into());
-    let suspend = UpdateUserRequest { user: "bob".into(), state, ..UpdateUserRequest::default() };
-    world.run::<UpdateUserResponse>("root", Body::UpdateUser(suspend)).unwrap();
+    let suspend = UpdateUserRequest { user: "bob".into(), state, ..Default::default() };
+    world.send("root", suspend).unwrap();
     assert_eq!(sign_in(&mut world, claims("uuid-2", "bob", "")), Err("ACCOUNT_INACTIVE".into()));
     let erase = EraseUserRequest { user: "bob".into(), reason: "asked for it".into(), with_work: false };
-    let erased = world.run::<EraseUserResponse>("root", Body::EraseUser(erase)).unwrap().user.unwrap();
+    let erased = world.send("root", erase).unwrap().user.unwrap();
     assert!(record(&world, &erased.username).identities.is_empty());
     assert_eq!(sign_in(&mut world, claims("uuid-2", "bob", "")), Err("NOT_FOUND".into()));
 }

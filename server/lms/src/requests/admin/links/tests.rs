@@ -1,16 +1,14 @@
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{ActivateAccount, Advance, IssueToken, SetCodes, SignInWithClaims, UserCode};
-use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, SignInResponse, User};
+use lectern_proto::v1::{AccountRights, EnrollmentType, LinkState, User};
 
 use super::*;
+use crate::fixture::{RunResult, cs101};
 use crate::requests::admin::ssh_keys;
-use crate::requests::messages::mail;
 use crate::store::keys::{NO_ID, key1};
 use crate::store::tables::Table;
 use crate::store::{Store, encode, levels};
 use crate::testing::{World, token};
-
-type Outcome<T> = std::result::Result<T, String>;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// Everybody has this name unless a test changes it, so that wrong links can happen.
@@ -41,18 +39,18 @@ impl Campus {
         campus
     }
 
-    fn admin<R: prost::Message + Default>(&mut self, body: Body) -> Outcome<R> {
-        self.world.run("root", body)
-    }
-
     fn create(&mut self, username: &str, sis_id: &str) {
-        let (username, name, sis_user_id) = (username.into(), NAME.into(), sis_id.into());
-        let request = v1::CreateUserRequest { username, name, sis_user_id, ..Default::default() };
-        self.admin::<()>(Body::CreateUser(request)).unwrap();
+        let request = v1::CreateUserRequest {
+            username: username.into(),
+            name: NAME.into(),
+            sis_user_id: sis_id.into(),
+            ..Default::default()
+        };
+        self.world.send("root", request).unwrap();
     }
 
     fn update(&mut self, user: &str, request: v1::UpdateUserRequest) {
-        self.admin::<()>(Body::UpdateUser(v1::UpdateUserRequest { user: user.into(), ..request })).unwrap();
+        self.world.send("root", v1::UpdateUserRequest { user: user.into(), ..request }).unwrap();
     }
 
     fn record(&self, username: &str) -> UserRecord {
@@ -63,14 +61,14 @@ impl Campus {
         self.record(username).user.unwrap()
     }
 
-    fn issue_code(&mut self, issuer: &str, username: &str) -> Outcome<()> {
+    fn issue_code(&mut self, issuer: &str, username: &str) -> RunResult<()> {
         let codes = vec![UserCode { user_id: self.user(username).user_id, code_hash: vec![7; 32] }];
         let course = if issuer == "ines" { "cs101" } else { "" }.into();
-        self.world.run(issuer, Body::SetCodes(SetCodes { codes, course, lifetime_ms: DAY_MS, only_missing: false }))
+        self.world.send(issuer, SetCodes { codes, course, lifetime_ms: DAY_MS, only_missing: false }).map(drop)
     }
 
     /// Sets a password with the account's one-time code. This also signs in, with a token named `session`.
-    fn use_code(&mut self, username: &str, session: &str) -> Outcome<()> {
+    fn use_code(&mut self, username: &str, session: &str) -> RunResult<()> {
         let request = ActivateAccount {
             user_id: self.user(username).user_id,
             code_hash: vec![7; 32],
@@ -79,7 +77,7 @@ impl Campus {
             token_name: session.into(),
             token_lifetime_ms: DAY_MS,
         };
-        self.world.run("", Body::ActivateAccount(request))
+        self.world.send("", request).map(drop)
     }
 
     /// Simulates someone taking over an account. They activate it, which signs them in as the session `holder`. Then
@@ -97,9 +95,8 @@ impl Campus {
             lifetime_ms: DAY_MS,
             ..Default::default()
         };
-        self.world.run::<()>(session, Body::IssueToken(issue)).unwrap();
-        let key = v1::AddSshKeyRequest { public_key: KEY.into(), name: String::new() };
-        self.world.run::<()>(session, Body::AddSshKey(key)).unwrap();
+        self.world.send(session, issue).unwrap();
+        self.world.send(session, v1::AddSshKeyRequest { public_key: KEY.into(), name: String::new() }).unwrap();
     }
 
     fn works(&self, session: &str) -> bool {
@@ -113,12 +110,12 @@ impl Campus {
     }
 
     /// Signs in through an identity provider, with a new token named `session`. Returns the matched account's username.
-    fn sign_in_as(&mut self, session: &str, claims: SignInWithClaims) -> Outcome<String> {
-        let body = Body::SignInWithClaims(SignInWithClaims { new_token_id: token(session), ..claims });
-        self.world.run::<SignInResponse>("", body).map(|response| response.user.unwrap().username)
+    fn sign_in_as(&mut self, session: &str, claims: SignInWithClaims) -> RunResult<String> {
+        let body = SignInWithClaims { new_token_id: token(session), ..claims };
+        self.world.send("", body).map(|response| response.user.unwrap().username)
     }
 
-    fn sign_in(&mut self, claims: SignInWithClaims) -> Outcome<String> {
+    fn sign_in(&mut self, claims: SignInWithClaims) -> RunResult<String> {
         self.sign_in_as(&format!("session {}", self.world.index), claims)
     }
 
@@ -134,24 +131,28 @@ impl Campus {
         username
     }
 
-    fn link(&mut self, user: &str, subject: &str, username: &str) -> Outcome<()> {
-        let (user, subject, username) = (user.into(), subject.into(), username.into());
-        let request =
-            v1::LinkAccountRequest { user, provider: "ldap".into(), subject, username, reason: String::new() };
-        self.admin(Body::LinkAccount(request))
+    fn link(&mut self, user: &str, subject: &str, username: &str) -> RunResult<()> {
+        let request = v1::LinkAccountRequest {
+            user: user.into(),
+            provider: "ldap".into(),
+            subject: subject.into(),
+            username: username.into(),
+            reason: String::new(),
+        };
+        self.world.send("root", request).map(drop)
     }
 
-    fn unlink(&mut self, user: &str) -> Outcome<()> {
-        self.admin(Body::UnlinkAccount(v1::UnlinkAccountRequest { user: user.into(), ..Default::default() }))
+    fn unlink(&mut self, user: &str) -> RunResult<()> {
+        self.world.send("root", v1::UnlinkAccountRequest { user: user.into(), ..Default::default() }).map(drop)
     }
 
     fn relink(&mut self, from: &str, to: &str) -> u32 {
         let request = v1::LinkProviderRequest { provider: to.into(), from_provider: from.into(), ..Default::default() };
-        self.admin::<v1::LinkProviderResponse>(Body::LinkProvider(request)).unwrap().accounts
+        self.world.send("root", request).unwrap().accounts
     }
 
     fn states(&self) -> Vec<LinkState> {
-        let listed = self.world.query("root", |view| list_links(view, &v1::ListLinksRequest::default()));
+        let listed = self.world.ask("root", &v1::ListLinksRequest::default());
         listed.unwrap().links.iter().map(v1::AccountLink::state).collect()
     }
 
@@ -211,11 +212,10 @@ fn first_sign_in_resets_mail_settings() {
     campus.update("alma", v1::UpdateUserRequest { email: Some("ines@example.org".into()), ..Default::default() });
     campus.take_over("alma");
     let off = v1::SetMailSettingsRequest { kinds: Vec::new(), off: true };
-    campus.world.run::<()>("holder", Body::SetMailSettings(off)).unwrap();
+    campus.world.send("holder", off).unwrap();
     campus.assert_refused(person("alma", ""));
     campus.sign_in_as("owner", person("alma", "4711")).unwrap();
-    let response = campus.world.query("owner", |view| mail::get_mail_settings(view, &v1::GetMailSettingsRequest {}));
-    let settings = response.unwrap().settings.unwrap();
+    let settings = campus.world.ask("owner", &v1::GetMailSettingsRequest {}).unwrap().settings.unwrap();
     assert_eq!((&*settings.address, settings.off.len()), ("alma@uni.example", 0));
 }
 
@@ -298,9 +298,7 @@ fn unlinking_locks_out_wrongly_linked_person() {
 fn personal_data_export_includes_provider_identity() {
     let mut campus = Campus::new();
     campus.sign_in_as("owner", person("alma", "4711")).unwrap();
-    let request = v1::ListOwnRecordsRequest::default();
-    let page =
-        campus.world.query("owner", |view| crate::requests::admin::own_records::list_own_records(view, &request));
+    let page = campus.world.ask("owner", &v1::ListOwnRecordsRequest::default());
     let identity = page.unwrap().records.into_iter().find(|record| record.kind == "identity").unwrap();
     let text = format!("{identity:?}");
     for expected in ["linked_at", "by_admin", "alma@uni.example", "given_sis_user_id"] {
@@ -411,7 +409,7 @@ fn commands_require_an_admin_and_feature_level_10() {
         assert_eq!(levels::required_level(&body), 10);
         assert_eq!(campus.world.run::<()>("ines", body), Err("WRONG_ROLE".into()));
     }
-    let listed = campus.world.query("ines", |view| list_links(view, &v1::ListLinksRequest::default()));
+    let listed = campus.world.ask("ines", &v1::ListLinksRequest::default());
     assert_eq!(listed, Err("WRONG_ROLE".into()));
 }
 
@@ -468,7 +466,7 @@ fn unlink_provider_works_in_batches() {
     let (mut counts, mut page_token) = (Vec::new(), String::new());
     while counts.is_empty() || !page_token.is_empty() {
         let request = v1::UnlinkProviderRequest { provider: "ldap".into(), reason: String::new(), page_token };
-        let response: v1::UnlinkProviderResponse = campus.world.run("ada", Body::UnlinkProvider(request)).unwrap();
+        let response = campus.world.send("ada", request).unwrap();
         counts.push(response.accounts);
         page_token = response.next_page_token;
     }
@@ -478,7 +476,7 @@ fn unlink_provider_works_in_batches() {
     campus.assert_refused(person("u0", ""));
     let request =
         v1::UpdateUserRequest { user: "u0".into(), email: Some("u0@uni.example".into()), ..Default::default() };
-    campus.world.run::<()>("ada", Body::UpdateUser(request)).unwrap();
+    campus.world.send("ada", request).unwrap();
     assert_eq!(campus.sign_in(person("u0", "")).unwrap(), "u0");
 }
 
@@ -491,10 +489,7 @@ fn previous_holder_of_legacy_account_is_signed_out() {
         |campus| campus.update("alma", promote()),
         |campus| {
             let request = v1::SignOutAccountsRequest { old_links: true, ..Default::default() };
-            assert_eq!(
-                campus.admin::<v1::SignOutAccountsResponse>(Body::SignOutAccounts(request)).unwrap().accounts,
-                1
-            );
+            assert_eq!(campus.world.send("root", request).unwrap().accounts, 1);
         },
     ];
     for event in events {
@@ -571,8 +566,8 @@ fn erasing_user_removes_provider_links_and_usernames() {
     campus.sign_in(person("otto", "4711")).unwrap();
     campus.link("alma", "", "a.smith").unwrap();
     let erase = v1::EraseUserRequest { user: "alma".into(), reason: "asked for it".into(), with_work: false };
-    campus.admin::<()>(Body::EraseUser(erase)).unwrap();
-    campus.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    campus.world.send("root", erase).unwrap();
+    campus.world.send("", Advance::default()).unwrap();
     assert!(campus.states().is_empty());
     assert!(campus.world.store.range(Table::PendingLinks, &[], None, Order::Ascending, 1).unwrap().is_empty());
     assert_eq!(campus.audit("account.link"), [">", ">"]);
@@ -639,12 +634,11 @@ fn roster_does_not_enroll_holder_of_same_staff_number() {
     campus.create("prof", "");
     campus.sign_in(person("prof", "6001")).unwrap();
     let request = v1::ImportRosterRequest {
-        course: "cs101".into(),
         enrollments_csv: "user_id,role\n6001,student\n".into(),
         users_csv: "user_id,login_id,full_name\n6001,sam,Sam Smith\n".into(),
-        ..Default::default()
+        ..cs101()
     };
-    assert_eq!(campus.world.run::<()>("ines", Body::ImportRoster(request)), Err("BAD_ROWS".into()));
+    assert_eq!(campus.world.send("ines", request), Err("BAD_ROWS".into()));
 }
 
 #[test]

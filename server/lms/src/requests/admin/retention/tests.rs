@@ -1,12 +1,9 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, AuditRecord, GradeRecord, ThreadMessageRecord};
 use lectern_proto::v1::{CourseState, ItemKind, SubmissionType, ThreadVisibility};
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::grading::grades;
-use crate::requests::messages::{notifications, threads};
+use crate::fixture::{Class, RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
 use crate::restore::{RestoreParams, start_new_cluster};
 use crate::rules::usage;
@@ -36,45 +33,32 @@ const WORK_TABLES: [Table; 17] = [
     Table::Chunks,
 ];
 
-type TestResult<T> = std::result::Result<T, String>;
-
-fn set_retention_as(class: &mut Class, who: &str, request: v1::SetRetentionRequest) -> TestResult<v1::Retention> {
-    let response: v1::SetRetentionResponse = class.world.run(who, Body::SetRetention(request))?;
-    Ok(response.retention.unwrap())
+fn set_retention_as(class: &mut Class, who: &str, request: v1::SetRetentionRequest) -> RunResult<v1::Retention> {
+    Ok(class.send(who, request)?.retention.unwrap())
 }
 
 fn keep_for_months(course: &str, keep_for_months: u32) -> v1::SetRetentionRequest {
     v1::SetRetentionRequest { course: course.into(), months: Some(keep_for_months), ..Default::default() }
 }
 
-fn set_state(class: &mut Class, who: &str, state: CourseState, with_work: bool) -> TestResult<()> {
-    let (course, state) = ("cs101".into(), Some(state.into()));
-    let request = v1::UpdateCourseRequest { course, state, with_work, ..Default::default() };
-    class.world.run::<v1::UpdateCourseResponse>(who, Body::UpdateCourse(request)).map(drop)
+fn set_state(class: &mut Class, who: &str, state: CourseState, with_work: bool) -> RunResult<()> {
+    class.send(who, v1::UpdateCourseRequest { state: Some(state.into()), with_work, ..cs101() }).map(drop)
 }
 
 fn create_thread(class: &mut Class, who: &str, body: &str) {
-    let (course, title, visibility) = ("cs101".into(), "Why?".into(), ThreadVisibility::Course.into());
-    let request = v1::CreateThreadRequest { course, title, body: body.into(), visibility, ..Default::default() };
-    class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).unwrap();
-}
-
-fn reply(class: &mut Class, who: &str, number: u64, body: &str) {
-    let request = v1::ReplyThreadRequest { course: "cs101".into(), number, body: body.into() };
-    class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
+    let (title, visibility) = ("Why?".into(), ThreadVisibility::Course.into());
+    class.send(who, v1::CreateThreadRequest { title, body: body.into(), visibility, ..cs101() }).unwrap();
 }
 
 fn grade(class: &mut Class, user: &str, attempt: u32) {
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: user.into(),
         score: 8 * POINT,
         feedback: "Well argued.".into(),
         attempt,
-        ..Default::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+    class.send("ines", request).unwrap();
 }
 
 /// Returns a class with every kind of student work. Ada has submitted files, a text and quiz answers. Bob has saved a
@@ -90,51 +74,39 @@ fn class() -> Class {
     class.submit_files("ada", "hw1", &[("essay.txt", b"my words")]).unwrap();
     class.submit("ada", "hw1", "my better words", "").unwrap();
     grade(&mut class, "ada", 2);
-    let draft = v1::SaveDraftRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "private".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::SaveDraftResponse>("bob", Body::SaveDraft(draft)).unwrap();
+    class.by("bob").save_draft("hw1", "private").unwrap();
     create_thread(&mut class, "ada", "I do not see it.");
-    reply(&mut class, "ines", 1, "Look again.");
+    class.by("ines").reply(1, "Look again.").unwrap();
     create_thread(&mut class, "bob", "Nor do I.");
-    reply(&mut class, "ada", 2, "My own words.");
+    class.by("ada").reply(2, "My own words.").unwrap();
     add_items(&mut class, vec![item(ItemKind::Choice)]).unwrap();
-    let release = v1::ReleaseItemsRequest { course: "cs101".into(), items: vec![6], withdraw: false };
-    class.world.run::<v1::ReleaseItemsResponse>("tom", Body::ReleaseItems(release)).unwrap();
-    let practise = v1::PractiseRequest { course: "cs101".into(), topic: String::new() };
-    let asked: v1::PractiseResponse = class.world.run("bob", Body::Practise(practise)).unwrap();
+    class.send("tom", v1::ReleaseItemsRequest { items: vec![6], withdraw: false, ..cs101() }).unwrap();
+    let asked = class.send("bob", v1::PractiseRequest { ..cs101() }).unwrap();
     let (number, answer) = (asked.question.unwrap().number, Some(chosen(&[1])));
-    let answer = v1::AnswerPracticeRequest { course: "cs101".into(), number, answer };
-    class.world.run::<v1::AnswerPracticeResponse>("bob", Body::AnswerPractice(answer)).unwrap();
+    class.send("bob", v1::AnswerPracticeRequest { number, answer, ..cs101() }).unwrap();
     let [student_id, reader_id] = [&class.ada, &class.bob].map(String::clone);
     let (course_id, assignment_id) = (class.course_id.clone(), class.world.id());
     let accesses = vec![v1::NotedAccess { course_id, assignment_id, student_id, reader_id }];
-    let noted = Body::NoteAccesses(v1::NoteAccessesRequest { accesses });
-    class.world.run::<v1::NoteAccessesResponse>("", noted).unwrap();
+    let noted = v1::NoteAccessesRequest { accesses };
+    class.send("", noted).unwrap();
     class
 }
 
 /// Returns ada's grades as she sees them: (assignment slug, score, is missing).
 fn grades_of_ada(class: &Class) -> Vec<(String, Option<i64>, bool)> {
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
-    let listed = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let listed = class.view_of("ada").my_grades().unwrap();
     listed.grades.into_iter().map(|it| (it.assignment_slug, it.grade.map(|grade| grade.score), it.missing)).collect()
 }
 
 /// Returns the deletion time from each of the user's deletion notices.
 fn notices(class: &Class, who: &str) -> Vec<Option<i64>> {
-    let request = v1::ListNotificationsRequest::default();
-    let listed = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
-    let deletions = listed.notifications.iter().filter(|it| it.kind() == NotificationKind::Deletion);
+    let listed = class.view_of(who).notifications().unwrap();
+    let deletions = listed.iter().filter(|it| it.kind() == NotificationKind::Deletion);
     deletions.map(|it| it.due_at_ms).collect()
 }
 
-fn preview(class: &Class, who: &str, course: &str, user: &str) -> TestResult<v1::PreviewDeletionResponse> {
-    let request = v1::PreviewDeletionRequest { course: course.into(), user: user.into(), months: None };
-    class.world.query(who, |view| preview_deletion(view, &request))
+fn preview(class: &Class, who: &str, course: &str, user: &str) -> RunResult<v1::PreviewDeletionResponse> {
+    class.ask(who, &v1::PreviewDeletionRequest { course: course.into(), user: user.into(), months: None })
 }
 
 fn work_row_counts(class: &Class) -> Vec<(Table, usize)> {
@@ -175,11 +147,9 @@ fn deletes_expired_work_but_keeps_grades() {
 
     class.world.now_ms += 1;
     while crate::jobs::next_due(&class.world.store).unwrap().is_some_and(|due| due <= class.world.now_ms) {
-        class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+        class.send("", Advance::default()).unwrap();
         assert_eq!(grades_of_ada(&class), grades, "grades stay readable while work is deleted");
-        let listed = class.world.query("ines", |view| {
-            threads::list_threads(view, &v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() })
-        });
+        let listed = class.ask("ines", &v1::ListThreadsRequest { ..cs101() });
         assert!(listed.is_ok());
     }
     assert_eq!(work_row_counts(&class), []);
@@ -228,16 +198,15 @@ fn changed_rule_respects_minimum_and_notice_period() {
     assert_eq!(set_retention_as(&mut class, "root", keep_for_months("", 3)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 3)), Err("INVALID_ARGUMENT".into()));
     assert_eq!(set_retention_as(&mut class, "tom", keep_for_months("cs101", 6)), Err("WRONG_ROLE".into()));
-    assert_eq!(
-        set_retention_as(&mut class, "ines", v1::SetRetentionRequest { course: "cs101".into(), ..Default::default() }),
-        { Err("INVALID_ARGUMENT".into()) }
-    );
+    assert_eq!(set_retention_as(&mut class, "ines", v1::SetRetentionRequest { ..cs101() }), {
+        Err("INVALID_ARGUMENT".into())
+    });
     class.advance(retention::NOTICE_MS - 1);
     assert!(!work_row_counts(&class).is_empty());
     assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 0)).unwrap().deletes_at_ms, None);
     class.advance(1);
     assert!(!work_row_counts(&class).is_empty(), "this course keeps its work");
-    let by_default = v1::SetRetentionRequest { course: "cs101".into(), by_default: true, ..Default::default() };
+    let by_default = v1::SetRetentionRequest { by_default: true, ..cs101() };
     let after_ms =
         set_retention_as(&mut class, "ines", by_default).unwrap().deletes_at_ms.unwrap() - class.world.now_ms;
     assert_eq!(after_ms, retention::NOTICE_MS);
@@ -255,7 +224,7 @@ fn erasing_user_deletes_only_their_work() {
     assert_eq!((previewed.submissions, previewed.threads, previewed.people), (4, 1, 1));
     assert_eq!(preview(&class, "ines", "", "ada").unwrap_err(), "WRONG_ROLE");
     let erase = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
-    class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(erase)).unwrap();
+    class.send("root", erase).unwrap();
     class.advance(1_000);
     let store = &class.world.store;
     let submissions = store.prefix(Table::Submissions, &[], None, Order::Ascending, 9).unwrap();

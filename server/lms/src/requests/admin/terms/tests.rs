@@ -1,24 +1,18 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::course::courses;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 
-type Result<T, E = String> = std::result::Result<T, E>;
-
-fn create(class: &mut Class, who: &str, name: &str, dates: (Option<i64>, Option<i64>)) -> Result<v1::Term> {
+fn create(class: &mut Class, who: &str, name: &str, dates: (Option<i64>, Option<i64>)) -> RunResult<v1::Term> {
     let request = v1::CreateTermRequest { name: name.into(), starts_at_ms: dates.0, ends_at_ms: dates.1 };
-    Ok(class.world.run::<v1::CreateTermResponse>(who, Body::CreateTerm(request))?.term.unwrap())
+    Ok(class.send(who, request)?.term.unwrap())
 }
 
-fn set_course_term(class: &mut Class, term: &str) -> Result<v1::Course> {
-    let request = v1::UpdateCourseRequest { course: "cs101".into(), term: Some(term.into()), ..Default::default() };
-    Ok(class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request))?.course.unwrap())
+fn set_course_term(class: &mut Class, term: &str) -> RunResult<v1::Course> {
+    Ok(class.send("ines", v1::UpdateCourseRequest { term: Some(term.into()), ..cs101() })?.course.unwrap())
 }
 
 fn courses_in_term(class: &Class, term: &str) -> Vec<String> {
     let request = v1::ListCoursesRequest { all: true, term: term.into(), ..Default::default() };
-    let courses = class.world.query("root", |view| courses::list_courses(view, &request)).unwrap().courses;
+    let courses = class.ask("root", &request).unwrap().courses;
     courses.into_iter().map(|course| course.slug).collect()
 }
 
@@ -46,16 +40,16 @@ fn course_stays_in_renamed_term() {
     set_course_term(&mut class, "Autumn").unwrap();
     create(&mut class, "root", "Autumn", (None, None)).unwrap();
     let rename = v1::UpdateTermRequest { term: "autumn".into(), name: "Fall".into(), ..Default::default() };
-    class.world.run::<v1::UpdateTermResponse>("root", Body::UpdateTerm(rename)).unwrap();
+    class.send("root", rename).unwrap();
     assert_eq!(courses_in_term(&class, "Fall"), ["cs101"]);
     assert_eq!(courses_in_term(&class, "Autumn"), ["cs101"], "the term's former name still matches");
     assert_eq!(courses_in_term(&class, "Spring"), [""; 0]);
     assert_eq!(courses_in_term(&class, ""), ["cs101", "hist1"]);
     assert_eq!(create(&mut class, "root", "AUTUMN", (None, None)).unwrap_err(), "DUPLICATE_NAME");
     let delete = v1::DeleteTermRequest { term: "Fall".into() };
-    class.world.run::<v1::DeleteTermResponse>("root", Body::DeleteTerm(delete.clone())).unwrap();
+    class.send("root", delete.clone()).unwrap();
     assert_eq!(courses_in_term(&class, "Autumn"), ["cs101"], "words again");
-    assert_eq!(class.world.run::<v1::DeleteTermResponse>("root", Body::DeleteTerm(delete)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.send("root", delete).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]

@@ -1,22 +1,15 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, GradeRecord, OutageRecord};
-use lectern_proto::v1::{
-    GetSubmissionRequest, GradingPolicy, ListAuditRequest, Submission, SubmitRequest, SubmitResponse,
-};
+use lectern_proto::v1::{GetSubmissionRequest, GradingPolicy, ListAuditRequest, Submission};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::attempts;
-use crate::requests::grading::audit as trail;
+use crate::fixture::{Class, HOUR_MS, on};
 use crate::store::keys::key3;
 use crate::store::levels;
 use crate::store::tables::Table;
 
 /// Returns Ada's attempt at `hw1` with the given number. If the number is 0, returns the attempt that counts.
 fn attempt(class: &Class, attempt: u32) -> Submission {
-    let request =
-        GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
-    class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap()
+    class.ask("ada", &GetSubmissionRequest { attempt, ..on("hw1") }).unwrap().submission.unwrap()
 }
 
 /// Returns the two times on an attempt's receipt: the cluster time, and the unconfirmed clock time, if any.
@@ -25,15 +18,8 @@ fn times(class: &Class, number: u32) -> (i64, Option<i64>) {
     (submission.stamped_at_ms, submission.unconfirmed_at_ms)
 }
 
-fn submit(class: &mut Class) -> SubmitResponse {
-    let request =
-        SubmitRequest { course: "cs101".into(), assignment: "hw1".into(), text: "work".into(), ..Default::default() };
-    class.world.run("ada", Body::Submit(request)).unwrap()
-}
-
 fn correct(class: &mut Class, leaderless_since_ms: Option<i64>, false_since_ms: Option<i64>) {
-    let command = CorrectTime { operator: "grace".into(), leaderless_since_ms, false_since_ms };
-    class.world.run::<()>("", Body::CorrectTime(command)).unwrap();
+    class.send("", CorrectTime { operator: "grace".into(), leaderless_since_ms, false_since_ms }).unwrap();
     class.advance(0);
 }
 
@@ -44,12 +30,12 @@ fn submission_records_unconfirmed_clock_time() {
     class.assignment("hw1", 10, |_| {});
     let confirmed_ms = class.world.now_ms;
     class.world.unconfirmed_at_ms = confirmed_ms + 2 * HOUR_MS;
-    let submitted = submit(&mut class).submission.unwrap();
+    let submitted = class.by("ada").submit("hw1", "work").unwrap().submission.unwrap();
     assert!(!submitted.late, "the confirmed time is before the due date");
     assert_eq!(times(&class, 1), (confirmed_ms, Some(confirmed_ms + 2 * HOUR_MS)));
     assert_eq!(lookup::cluster(&class.world.store).unwrap().now_ms, confirmed_ms);
     class.world.unconfirmed_at_ms = 0;
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     assert_eq!(times(&class, 2), (confirmed_ms, None));
 }
 
@@ -59,7 +45,7 @@ fn unconfirmed_time_is_ignored_below_required_feature_level() {
     class.assignment("hw1", 10, |_| {});
     class.world.set_feature_level(levels::CONFIRMED_TIME - 1);
     class.world.unconfirmed_at_ms = class.world.now_ms + HOUR_MS;
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     assert_eq!(times(&class, 1).1, None);
 }
 
@@ -69,12 +55,12 @@ fn correction_rewinds_time_and_marks_future_submissions() {
     class.assignment("hw1", 10, |_| {});
     let real_ms = class.world.now_ms;
     let (wrong_ms, corrected_ms) = (real_ms + 2 * HOUR_MS, real_ms + 60_000);
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     class.world.now_ms = wrong_ms;
-    class.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms: Some(real_ms + 1) })).unwrap();
-    submit(&mut class);
+    class.send("", Advance { leaderless_since_ms: Some(real_ms + 1) }).unwrap();
+    class.by("ada").submit("hw1", "work").unwrap();
     class.world.now_ms = corrected_ms;
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     assert_eq!(times(&class, 3), (wrong_ms, None), "time doesn't rewind without a correction");
     correct(&mut class, None, None);
     assert_eq!(lookup::cluster(&class.world.store).unwrap().now_ms, corrected_ms);
@@ -82,14 +68,13 @@ fn correction_rewinds_time_and_marks_future_submissions() {
     for attempt in [2, 3] {
         assert_eq!(times(&class, attempt), (corrected_ms, Some(wrong_ms)), "attempt {attempt}");
     }
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     assert_eq!(times(&class, 4), (corrected_ms, None));
     assert_eq!(attempt(&class, 0).attempt, 4, "the new attempt supersedes future-dated ones");
     let outages: Vec<(Vec<u8>, OutageRecord)> =
         class.world.store.records(Table::Outages, &[], None, Order::Ascending, 10).unwrap();
     assert!(outages.iter().all(|(_, outage)| outage.ended_at_ms <= corrected_ms), "{outages:?}");
-    let entries =
-        class.world.query("root", |view| trail::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let entries = class.ask("root", &ListAuditRequest::default()).unwrap().entries;
     assert!(
         entries.iter().any(|entry| entry.action == "time.correct" && format!("{entry:?}").contains("grace")),
         "{entries:?}"
@@ -105,7 +90,7 @@ fn correction_clears_wrong_late_and_missing_status() {
     let score =
         |class: &Class| -> Option<GradeRecord> { class.world.store.record(Table::Grades, &key2(&hw1, &bob)).unwrap() };
     class.world.now_ms = real_ms + 2 * HOUR_MS;
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     class.advance(0);
     assert!(attempt(&class, 1).late && score(&class).is_some(), "both were due by the wrong clock");
     class.world.now_ms = real_ms + 60_000;
@@ -127,9 +112,9 @@ fn moving_time_forward_is_recorded_as_outage() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let began_ms = class.world.now_ms;
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     class.world.now_ms += 1_000;
-    submit(&mut class);
+    class.by("ada").submit("hw1", "work").unwrap();
     let week_ms = 7 * 24 * HOUR_MS;
     class.world.now_ms = began_ms + week_ms;
     correct(&mut class, Some(began_ms + 1_000), Some(began_ms + 1_000));

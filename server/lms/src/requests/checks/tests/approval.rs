@@ -1,9 +1,8 @@
 //! Tests of checker approval by administrators, custom container images, and trial runs of new checkers.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckLease, CheckState, CheckerSettings, Trial};
 
-use crate::requests::checks;
+use crate::fixture::{cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
 use crate::store::tables::Table;
@@ -12,31 +11,27 @@ use crate::store::tables::Table;
 fn upload(checked: &mut CheckFixture, who: &str, tests: &[u8], setup_digest: &[u8]) -> bool {
     let upload_id = checked.class.upload(who, &[("tests.zip", tests)]);
     let request = v1::SetCheckerRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         settings: Some(CheckerSettings { upload_id, has_setup: true, setup_approved: true, ..graded() }),
         base_version: checked.checker("ines").checker.map_or(0, |checker| checker.version),
         setup_digest: setup_digest.to_vec(),
-        ..Default::default()
+        ..on("hw1")
     };
-    let set: v1::SetCheckerResponse = checked.class.world.run(who, Body::SetChecker(request)).unwrap();
-    set.checker.unwrap().settings.unwrap().setup_approved
+    checked.class.send(who, request).unwrap().checker.unwrap().settings.unwrap().setup_approved
 }
 
 fn lease(checked: &mut CheckFixture) -> Option<CheckLease> {
     let request = v1::LeaseChecksRequest { process: "new".into(), most: 1, prepares: true, ..Default::default() };
-    checked.class.world.run::<v1::LeaseChecksResponse>("robin", Body::LeaseChecks(request)).unwrap().leases.pop()
+    checked.class.send("robin", request).unwrap().leases.pop()
 }
 
 fn report(checked: &mut CheckFixture, lease: CheckLease, trial: Trial) {
     let CheckLease { check_id, lease, .. } = lease;
     let request = v1::ReportCheckRequest { check_id, lease, trial: Some(trial), ..Default::default() };
-    assert!(checked.class.world.run::<v1::ReportCheckResponse>("robin", Body::ReportCheck(request)).unwrap().accepted);
+    assert!(checked.class.send("robin", request).unwrap().accepted);
 }
 
 fn waiting(checked: &CheckFixture) -> usize {
-    let list = checked.class.world.query("root", |view| checks::list_approvals(view, &v1::ListApprovalsRequest {}));
-    list.unwrap().waiting.len()
+    checked.class.ask("root", &v1::ListApprovalsRequest {}).unwrap().waiting.len()
 }
 
 #[test]
@@ -105,8 +100,7 @@ fn checker_with_custom_image_gets_submission_metadata() {
 fn trusted_course_needs_no_approval() {
     let mut checked = CheckFixture::without_checker();
     let trust = |checked: &mut CheckFixture, who: &str, trusted| {
-        let request = v1::TrustCheckersRequest { course: "cs101".into(), trusted, reason: String::new() };
-        checked.class.world.run::<v1::TrustCheckersResponse>(who, Body::TrustCheckers(request)).is_ok()
+        checked.class.send(who, v1::TrustCheckersRequest { trusted, ..cs101() }).is_ok()
     };
     assert!(!upload(&mut checked, "ines", b"first", b"a"));
     assert!(!trust(&mut checked, "ines", true) && trust(&mut checked, "root", true));

@@ -7,15 +7,15 @@ use crate::requests::checks::fixture::{CheckFixture, graded, report};
 
 fn with_metadata() -> CheckFixture {
     let mut fixture = CheckFixture::new(CheckerSettings { reads_metadata: true, ..graded() });
-    fixture.add_student("mia");
-    fixture.add_student("noa");
+    fixture.class.add_student("mia");
+    fixture.class.add_student("noa");
     fixture
 }
 
 #[test]
 fn runner_gets_no_submission_metadata_by_default() {
     let mut fixture = CheckFixture::new(graded());
-    fixture.add_student("mia");
+    fixture.class.add_student("mia");
     fixture.submit("mia", "same");
     assert_eq!(fixture.lease("robin", 1)[0].metadata, None);
 }
@@ -52,7 +52,7 @@ fn time_limit_is_at_most_40_minutes() {
     };
     let mut fixture = CheckFixture::new(limited(2_400));
     assert!(fixture.set(limited(2_401)).is_err());
-    fixture.add_student("mia");
+    fixture.class.add_student("mia");
     fixture.submit("mia", "slow");
     let set_at_ms = fixture.checker("ines").checker.unwrap().set_at_ms;
     assert!(fixture.lease("robin", 1)[0].ends_at_ms > set_at_ms + 2_400_000);

@@ -16,7 +16,7 @@ use lectern_proto::v1::{
 };
 use proptest::prelude::*;
 
-use crate::fixture::HOUR_MS;
+use crate::fixture::{HOUR_MS, cs101, on};
 use crate::fixture_files::submit_body;
 use crate::requests::checks;
 use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
@@ -43,7 +43,7 @@ fn identical_submissions_share_one_check() {
     assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((7, 1)); 2]);
     let grade = checked.grade(&ada).unwrap();
     assert!(grade.posted && grade.grader_user_id.is_empty());
-    let dora = checked.add_student("dora");
+    let dora = checked.class.add_student("dora");
     checked.submit("dora", "7");
     checked.class.advance(0);
     assert_eq!((checked.score(&dora), checked.lease("robin", 9).len()), (Some((7, 1)), 0));
@@ -74,13 +74,8 @@ fn check_fails_after_three_tries() {
     let seen = checked.check("ada", "").unwrap();
     assert_eq!((seen.state(), &*seen.failure), (CheckState::Failed, ""));
     assert_eq!(checked.check("ines", "ada").unwrap().failure, "the runner did not report in time");
-    let request = v1::ListChecksRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        state: CheckState::Failed.into(),
-        ..v1::ListChecksRequest::default()
-    };
-    let failed = checked.class.world.query("tom", |view| checks::list_checks(view, &request)).unwrap().checks;
+    let request = v1::ListChecksRequest { state: CheckState::Failed.into(), ..on("hw1") };
+    let failed = checked.class.ask("tom", &request).unwrap().checks;
     assert_eq!(failed.iter().map(|check| &*check.student.as_ref().unwrap().username).collect::<Vec<_>>(), ["ada"]);
     checked.submit("ada", "8");
     checked.check_all();
@@ -117,7 +112,7 @@ fn retried_lease_request_returns_same_leases() {
 #[test]
 fn queue_is_fair_to_courses_and_students() {
     let mut checked = CheckFixture::new(CheckerSettings::default());
-    checked.add_student("dora");
+    checked.class.add_student("dora");
     for (who, text) in [("ada", "a1"), ("bob", "b1"), ("ada", "a2"), ("dora", "d1"), ("ada", "a3")] {
         checked.submit(who, text);
     }
@@ -228,15 +223,13 @@ fn checker_does_not_overwrite_manual_grade() {
     }
     assert_eq!(checked.score(&ada), Some((5, 2)));
     let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "bob".into(),
         score: 9 * POINT,
         attempt: 2,
         base_revision: checked.grade(&bob).unwrap().revision,
-        ..v1::SetGradeRequest::default()
+        ..on("hw1")
     };
-    checked.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    checked.class.send("tom", grade).unwrap();
     checked.submit("bob", "1");
     checked.check_all();
     assert_eq!(checked.score(&bob), Some((9, 2)));
@@ -245,14 +238,7 @@ fn checker_does_not_overwrite_manual_grade() {
         checked.class.world.store.contains(Table::NeedsGrading, &needs_grading_key).unwrap(),
         "the new attempt needs manual grading"
     );
-    let choose = v1::ChooseAttemptRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        attempt: 1,
-        user: "ada".into(),
-        ..Default::default()
-    };
-    checked.class.world.run::<v1::ChooseAttemptResponse>("tom", Body::ChooseAttempt(choose)).unwrap();
+    checked.class.send("tom", v1::ChooseAttemptRequest { attempt: 1, user: "ada".into(), ..on("hw1") }).unwrap();
     checked.class.advance(0);
     assert_eq!(checked.score(&ada), Some((7, 1)));
 }
@@ -262,12 +248,10 @@ fn checker_does_not_score_manually_scored_criteria() {
     let mut checked = CheckFixture::without_checker();
     let ada = checked.class.ada.clone();
     let rubric = v1::SetRubricRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         criteria: vec![criterion("tests", 6, Scoring::One, &[]), criterion("style", 4, Scoring::One, &[])],
-        ..v1::SetRubricRequest::default()
+        ..on("hw1")
     };
-    checked.class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(rubric)).unwrap();
+    checked.class.send("ines", rubric).unwrap();
     let filled = |criterion: &str| CheckerSettings {
         scores: CheckScores::Criteria.into(),
         criteria: vec![CriterionTests { criterion: criterion.into(), tests: vec!["one".into(), "slow".into()] }],
@@ -286,22 +270,19 @@ fn checker_does_not_score_manually_scored_criteria() {
     assert_eq!(checked.score(&ada), None, "the style is not marked");
     let points = v1::MarkChange { points: Some(4 * POINT), ..mark("style", 0, &[]) };
     let marks = |attempt: u32, change: v1::MarkChange| v1::SetMarksRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "ada".into(),
         attempt,
         marks: vec![change],
-        ..v1::SetMarksRequest::default()
+        ..on("hw1")
     };
-    let marked: v1::SetMarksResponse =
-        checked.class.world.run("tom", Body::SetMarks(marks(1, points.clone()))).unwrap();
+    let marked = checked.class.send("tom", marks(1, points.clone())).unwrap();
     assert_eq!(marked.grade.unwrap().score, 7 * POINT, "half of 6, and 4");
     checked.submit("ada", "second");
     let by_hand = v1::MarkChange { points: Some(POINT), ..mark("tests", 0, &[]) };
-    checked.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(marks(2, by_hand))).unwrap();
+    checked.class.send("tom", marks(2, by_hand)).unwrap();
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, tests(10));
-    let marked: v1::SetMarksResponse = checked.class.world.run("tom", Body::SetMarks(marks(2, points))).unwrap();
+    let marked = checked.class.send("tom", marks(2, points)).unwrap();
     assert_eq!(marked.grade.unwrap().score, 5 * POINT, "tom's own mark stays");
 }
 
@@ -354,17 +335,9 @@ fn best_result_is_used_unless_an_attempt_is_chosen() {
     assert_eq!((waiting.attempt, waiting.because()), (2, v1::CountsBecause::Kept));
     checked.check_all();
     assert_eq!(checked.score(&ada), Some((9, 4)));
-    let choose = |attempt| {
-        Body::ChooseAttempt(v1::ChooseAttemptRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            attempt,
-            user: "ada".into(),
-            ..Default::default()
-        })
-    };
+    let choose = |attempt| v1::ChooseAttemptRequest { attempt, user: "ada".into(), ..on("hw1") };
     for (attempt, score) in [(1, (5, 1)), (0, (9, 4))] {
-        checked.class.world.run::<v1::ChooseAttemptResponse>("tom", choose(attempt)).unwrap();
+        checked.class.send("tom", choose(attempt)).unwrap();
         checked.class.advance(0);
         assert_eq!(checked.score(&ada), Some(score));
     }
@@ -399,13 +372,8 @@ fn checker_files_are_kept_while_needed() {
     assert_eq!(file_count(&checked), 2, "ada's pending check keeps the old files");
     checked.check_all();
     assert_eq!(file_count(&checked), 1);
-    let remove = v1::SetCheckerRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        base_version: 2,
-        ..v1::SetCheckerRequest::default()
-    };
-    checked.class.world.run::<v1::SetCheckerResponse>("ines", Body::SetChecker(remove)).unwrap();
+    let remove = v1::SetCheckerRequest { base_version: 2, ..on("hw1") };
+    checked.class.send("ines", remove).unwrap();
     assert_eq!((file_count(&checked), checked.checker("ines").checker), (0, None));
     checked.submit("ada", "8");
     assert_eq!(checked.check("ada", ""), None);
@@ -414,10 +382,8 @@ fn checker_files_are_kept_while_needed() {
 
 #[test]
 fn deleting_assignment_or_course_deletes_checker_files() {
-    let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
-    let delete = v1::DeleteAssignmentRequest { course: course.clone(), assignment, reason: String::new() };
-    let state = Some(v1::CourseState::Deleted.into());
-    let delete_course = v1::UpdateCourseRequest { course, state, ..v1::UpdateCourseRequest::default() };
+    let delete = v1::DeleteAssignmentRequest { ..on("hw1") };
+    let delete_course = v1::UpdateCourseRequest { state: Some(v1::CourseState::Deleted.into()), ..cs101() };
     for body in [Body::DeleteAssignment(delete), Body::UpdateCourse(delete_course)] {
         let mut checked = CheckFixture::new(graded());
         checked.class.world.run::<()>("root", body).unwrap();
@@ -438,7 +404,7 @@ fn check_is_deleted_with_its_last_submission() {
     let alone = leased.into_iter().find(|lease| lease.text == "8").unwrap();
     let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
     checked.class.world.person("dean", AccountRights { admin: true, ..AccountRights::default() });
-    checked.class.world.run::<v1::EraseUserResponse>("dean", Body::EraseUser(request)).unwrap();
+    checked.class.send("dean", request).unwrap();
     for _ in 0..10 {
         checked.class.advance(0);
     }
@@ -456,7 +422,7 @@ fn lease_expires_after_time_correction() {
     checked.submit("ada", "7");
     checked.lease("robin", 1);
     checked.class.world.now_ms -= 1_000 * HOUR_MS;
-    checked.class.world.run::<()>("", Body::CorrectTime(CorrectTime::default())).unwrap();
+    checked.class.send("", CorrectTime::default()).unwrap();
     checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!(checked.counts(), [1, 0, 0, 0]);
 }
@@ -483,25 +449,20 @@ fn runner_can_only_read_leased_files() {
     assert_eq!(reads(&checked, "robin", &work).unwrap_err(), "NOT_FOUND");
     let world = &mut checked.class.world;
     assert_eq!(world.run::<v1::SubmitResponse>("robin", submit_body("hw1", "1", "")).unwrap_err(), "WRONG_ROLE");
-    let ask = Body::LeaseChecks(v1::LeaseChecksRequest { process: "p".into(), most: 1, ..Default::default() });
-    assert_eq!(world.run::<v1::LeaseChecksResponse>("ines", ask).unwrap_err(), "WRONG_ROLE");
-    let enroll = v1::EnrollRequest {
-        course: "cs101".into(),
-        user: "robin".into(),
-        r#type: v1::EnrollmentType::Student.into(),
-        ..v1::EnrollRequest::default()
-    };
-    assert_eq!(world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll)).unwrap_err(), "INVALID_ARGUMENT");
+    let ask = v1::LeaseChecksRequest { process: "p".into(), most: 1, ..Default::default() };
+    assert_eq!(world.send("ines", ask).unwrap_err(), "WRONG_ROLE");
+    let enroll = v1::EnrollRequest { user: "robin".into(), r#type: v1::EnrollmentType::Student.into(), ..cs101() };
+    assert_eq!(world.send("ines", enroll).unwrap_err(), "INVALID_ARGUMENT");
     let rights = |runner, admin| Some(AccountRights { runner, admin, ..AccountRights::default() });
     let create = v1::CreateUserRequest {
         username: "both".into(),
         name: "Both".into(),
         rights: rights(true, true),
-        ..v1::CreateUserRequest::default()
+        ..Default::default()
     };
-    assert_eq!(world.run::<v1::CreateUserResponse>("root", Body::CreateUser(create)).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(world.send("root", create).unwrap_err(), "INVALID_ARGUMENT");
     let update = v1::UpdateUserRequest { user: "ada".into(), rights: rights(true, false), ..Default::default() };
-    assert_eq!(world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(update)).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(world.send("root", update).unwrap_err(), "INVALID_ARGUMENT");
 }
 
 #[test]
@@ -509,16 +470,12 @@ fn team_work_and_accepted_late_work_are_checked() {
     let mut checked = CheckFixture::without_checker();
     checked.class.team_up();
     checked.class.submit_as_team("lab");
-    let set = |assignment: &str, upload_id: String| {
-        Body::SetChecker(v1::SetCheckerRequest {
-            course: "cs101".into(),
-            assignment: assignment.into(),
-            settings: Some(CheckerSettings { upload_id, ..graded() }),
-            ..v1::SetCheckerRequest::default()
-        })
+    let set = |assignment: &str, upload_id: String| v1::SetCheckerRequest {
+        settings: Some(CheckerSettings { upload_id, ..graded() }),
+        ..on(assignment)
     };
     let upload_id = checked.class.upload("ines", &[("tests.zip", b"tests")]);
-    checked.class.world.run::<v1::SetCheckerResponse>("ines", set("lab", upload_id)).unwrap();
+    checked.class.send("ines", set("lab", upload_id)).unwrap();
     checked.class.submit("bob", "lab", "6", "").unwrap();
     let lease = checked.lease("robin", 9);
     assert_eq!(lease.iter().map(|lease| &*lease.text).collect::<Vec<_>>(), ["6"]);
@@ -534,17 +491,7 @@ fn team_work_and_accepted_late_work_are_checked() {
     checked.set(graded()).unwrap();
     let offered = checked.class.submit("ada", "hw1", "5", "").unwrap().extension_request.unwrap();
     assert!(checked.lease("robin", 9).is_empty());
-    let accept = v1::DecideExtensionRequestRequest {
-        course: "cs101".into(),
-        request_id: offered.request_id,
-        accept: true,
-        ..v1::DecideExtensionRequestRequest::default()
-    };
-    checked
-        .class
-        .world
-        .run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept))
-        .unwrap();
+    checked.class.by("ines").accept_late_work(offered.request_id).unwrap();
     assert_eq!(checked.lease("robin", 9).len(), 1);
 }
 

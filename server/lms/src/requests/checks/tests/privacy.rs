@@ -1,11 +1,11 @@
 //! Tests that check results reveal neither the scores of hidden tests nor the names of anonymously graded students.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckReport, CheckerSettings, TestResult, TestVisibility};
 
+use crate::fixture::on;
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
-use crate::requests::checks::{list_checks, shorten};
+use crate::requests::checks::shorten;
 use crate::store::limits::TESTS_PER_REPORT;
 
 const TRACEBACK: &str = "File \"/autograder/submission/Ada_hw1.py\"";
@@ -23,8 +23,7 @@ fn anonymous() -> CheckFixture {
 /// Fetches the class's only check as a staff member, in two ways: from the list of checks, and by the student's
 /// anonymous number.
 fn seen_by_staff(checked: &CheckFixture) -> [v1::Check; 2] {
-    let request = v1::ListChecksRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let listed = checked.class.world.query("ines", |view| list_checks(view, &request)).unwrap().checks.remove(0);
+    let listed = checked.class.ask("ines", &v1::ListChecksRequest { ..on("hw1") }).unwrap().checks.remove(0);
     let single = checked.check("ines", &listed.student.as_ref().unwrap().username).unwrap();
     [listed, single]
 }
@@ -64,7 +63,7 @@ fn failure_message_omits_name_of_anonymous_student() {
     for _ in 0..3 {
         let v1::CheckLease { check_id, lease, .. } = checked.lease("robin", 1).remove(0);
         let request = v1::ReportCheckRequest { check_id, lease, failure: TRACEBACK.into(), ..Default::default() };
-        checked.class.world.run::<v1::ReportCheckResponse>("robin", Body::ReportCheck(request)).unwrap();
+        checked.class.send("robin", request).unwrap();
     }
     for check in seen_by_staff(&checked) {
         assert_eq!(check.failure, TRACEBACK.replace("Ada", "x"));

@@ -1,10 +1,9 @@
 //! Tests who can access a checker's public tests.
 
 use lectern_proto::PUBLIC_TESTS;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckerSettings};
 
-use crate::fixture::HOUR_MS;
+use crate::fixture::{HOUR_MS, cs101};
 use crate::fixture_files::declare;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
@@ -12,9 +11,8 @@ use crate::requests::coursework::files;
 /// Uploads files as a directory, so that the file names can be paths. Returns the upload id.
 pub(super) fn upload(checked: &mut CheckFixture, files: &[(&str, &[u8])]) -> String {
     let declared = files.iter().map(|(name, data)| declare(name, data)).collect();
-    let request = v1::BeginUploadRequest { course: "cs101".into(), files: declared, directory: true };
-    let begun: v1::BeginUploadResponse = checked.class.world.run("ines", Body::BeginUpload(request)).unwrap();
-    let upload = begun.upload.unwrap();
+    let request = v1::BeginUploadRequest { files: declared, directory: true, ..cs101() };
+    let upload = checked.class.send("ines", request).unwrap().upload.unwrap();
     checked.class.send_chunks("ines", &upload, files);
     upload.upload_id
 }

@@ -4,10 +4,9 @@ use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckState, CheckerSettings, TestVisibility};
 
-use crate::fixture::HOUR_MS;
+use crate::fixture::{HOUR_MS, RunResult, on};
 use crate::fixture_files::declare;
-use crate::requests::checks;
-use crate::requests::checks::fixture::{CheckFixture, RequestResult, graded, report, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::checks::tests::public::upload;
 use crate::requests::coursework::files;
 use crate::store::levels;
@@ -25,23 +24,20 @@ fn fixture(runs_per_day: Option<u32>) -> CheckFixture {
     checked
 }
 
-fn begin(checked: &mut CheckFixture, who: &str) -> RequestResult<v1::BeginPublicRunResponse> {
+fn begin(checked: &mut CheckFixture, who: &str) -> RunResult<v1::BeginPublicRunResponse> {
     let files = WORK.iter().map(|(name, data)| declare(name, data)).collect();
-    let request = v1::BeginPublicRunRequest { course: "cs101".into(), assignment: "hw1".into(), files };
-    checked.class.world.run(who, Body::BeginPublicRun(request))
+    checked.class.send(who, v1::BeginPublicRunRequest { files, ..on("hw1") })
 }
 
 fn queue(checked: &mut CheckFixture, who: &str) -> String {
     let upload = begin(checked, who).unwrap().upload.unwrap();
     checked.class.send_chunks(who, &upload, WORK);
-    let request = v1::QueuePublicRunRequest { run_id: upload.upload_id.clone() };
-    checked.class.world.run::<v1::QueuePublicRunResponse>(who, Body::QueuePublicRun(request)).unwrap();
+    checked.class.send(who, v1::QueuePublicRunRequest { run_id: upload.upload_id.clone() }).unwrap();
     upload.upload_id
 }
 
 fn get(checked: &CheckFixture, who: &str) -> Option<v1::PublicRun> {
-    let request = v1::GetPublicRunRequest { course: "cs101".into(), assignment: "hw1".into() };
-    checked.class.world.query(who, |view| checks::get_public_run(view, &request)).unwrap().run
+    checked.class.ask(who, &v1::GetPublicRunRequest { ..on("hw1") }).unwrap().run
 }
 
 fn state(checked: &CheckFixture, who: &str) -> (CheckState, u32) {
@@ -142,8 +138,7 @@ fn only_owner_can_delete_public_run() {
     let mut checked = fixture(None);
     let run_id = queue(&mut checked, "ada");
     for (who, left) in [("bob", [1, 1]), ("ada", [0, 0])] {
-        let request = Body::DeletePublicRun(v1::DeletePublicRunRequest { run_id: run_id.clone() });
-        checked.class.world.run::<v1::DeletePublicRunResponse>(who, request).unwrap();
+        checked.class.send(who, v1::DeletePublicRunRequest { run_id: run_id.clone() }).unwrap();
         assert_eq!(rows(&checked)[..2], left);
     }
 }
@@ -156,7 +151,7 @@ fn erasing_user_deletes_their_public_runs() {
     begin(&mut checked, "bob").unwrap();
     for user in ["ada", "bob"] {
         let request = v1::EraseUserRequest { user: user.into(), reason: "asked".into(), with_work: true };
-        checked.class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+        checked.class.send("root", request).unwrap();
     }
     checked.class.advance(0);
     assert_eq!(rows(&checked), before);

@@ -37,9 +37,8 @@ fn leases_of_ended_process_are_released_immediately() {
     checked.submit("ada", "7");
     let mut ask = |runner: &str, process: &str, ended: &[&str]| {
         let ended = ended.iter().map(|&it| it.to_owned()).collect();
-        let request =
-            Body::LeaseChecks(v1::LeaseChecksRequest { process: process.into(), most: 1, ended, ..Default::default() });
-        checked.class.world.run::<v1::LeaseChecksResponse>(runner, request).unwrap().leases.pop()
+        let request = v1::LeaseChecksRequest { process: process.into(), most: 1, ended, ..Default::default() };
+        checked.class.send(runner, request).unwrap().leases.pop()
     };
     let lost = ask("robin", "first", &[]).unwrap();
     assert!(ask("rita", "other", &["first"]).is_none());

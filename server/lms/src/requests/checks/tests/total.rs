@@ -7,9 +7,9 @@ use lectern_proto::v1::{
     TestVisibility, TotalSource,
 };
 
-use crate::requests::checks::fixture::{CheckFixture, RequestResult, graded, report_of, test};
+use crate::fixture::{RunResult, on};
+use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 use crate::requests::grading::rubrics::fixture::criterion;
-use crate::requests::messages::notifications::list_notifications;
 use crate::store::StoreExt;
 use crate::store::keys::key2;
 use crate::store::levels::{self, CHECKER_TOTALS};
@@ -28,19 +28,16 @@ impl CheckFixture {
         settings: CheckerSettings,
         total: Option<i64>,
         solution: Option<i64>,
-    ) -> RequestResult<v1::Checker> {
+    ) -> RunResult<v1::Checker> {
         let upload_id = self.class.upload("ines", &[("tests.zip", b"tests")]);
         let request = v1::SetCheckerRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
             settings: Some(CheckerSettings { upload_id, ..settings }),
             base_version: self.checker("ines").checker.map_or(0, |checker| checker.version),
             total: total.map(|total| total * POINT),
             solution_max_score: solution.map(|total| total * POINT),
-            ..v1::SetCheckerRequest::default()
+            ..on("hw1")
         };
-        let response: v1::SetCheckerResponse = self.class.world.run("ines", Body::SetChecker(request))?;
-        Ok(response.checker.unwrap())
+        Ok(self.class.send("ines", request)?.checker.unwrap())
     }
 
     /// Submits new work for Ada, reports `tests` as the result of its check, and returns the grade of that attempt.
@@ -54,12 +51,10 @@ impl CheckFixture {
 
     fn set_rubric(&mut self, criteria: &[(&str, i64)]) {
         let request = v1::SetRubricRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
             criteria: criteria.iter().map(|(key, points)| criterion(key, *points, Scoring::One, &[])).collect(),
-            ..v1::SetRubricRequest::default()
+            ..on("hw1")
         };
-        self.class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(request)).unwrap();
+        self.class.send("ines", request).unwrap();
     }
 
     fn needs_grading(&self) -> bool {
@@ -67,9 +62,7 @@ impl CheckFixture {
     }
 
     fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {
-        let request = v1::ListNotificationsRequest { unread_only: true, ..Default::default() };
-        let response = self.class.world.query(who, |view| list_notifications(view, &request)).unwrap();
-        response.notifications.iter().any(|notification| notification.kind() == kind)
+        self.class.view_of(who).unread_notifications().unwrap().iter().any(|notification| notification.kind() == kind)
     }
 }
 
@@ -216,7 +209,7 @@ fn new_tests_discard_total_reported_by_old_tests() {
 
 #[test]
 fn setting_checker_total_requires_feature_level() {
-    let request = v1::SetCheckerRequest { total: Some(POINT), ..v1::SetCheckerRequest::default() };
+    let request = v1::SetCheckerRequest { total: Some(POINT), ..Default::default() };
     assert_eq!(levels::required_level(&Body::SetChecker(request)), CHECKER_TOTALS);
 }
 

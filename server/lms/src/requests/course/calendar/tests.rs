@@ -1,18 +1,13 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{ListDatesRequest, OverriddenDate};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-
-fn ask(class: &Class, who: &str, request: &ListDatesRequest) -> v1::ListDatesResponse {
-    class.world.query(who, |view| list_dates(view, request)).unwrap()
-}
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 
 /// Returns the calendar as (assignment slug, date kind, hours from now) tuples.
 fn dates(class: &Class, who: &str, request: &ListDatesRequest) -> Vec<(String, DateKind, i64)> {
     let now_ms = class.world.now_ms;
     let short = |date: CalendarDate| (date.assignment_slug.clone(), date.kind(), (date.at_ms - now_ms) / HOUR_MS);
-    ask(class, who, request).dates.into_iter().map(short).collect()
+    class.ask(who, request).unwrap().dates.into_iter().map(short).collect()
 }
 
 /// Creates a class with the assignments `past`, `soon`, `exam` (no due date) and `hidden` (unpublished).
@@ -35,15 +30,15 @@ fn lists_upcoming_dates_in_order() {
     for who in ["ada", "tom", "ines"] {
         assert_eq!(dates(&class, who, &ListDatesRequest::default()), upcoming, "{who}");
     }
-    let all = ListDatesRequest { from_ms: Some(0), all_kinds: true, ..ListDatesRequest::default() };
+    let all = ListDatesRequest { from_ms: Some(0), all_kinds: true, ..Default::default() };
     let all: Vec<_> = dates(&class, "ada", &all).into_iter().map(|(slug, kind, _)| (slug, kind)).collect();
     let expected =
         [("past", DateKind::Due), ("soon", DateKind::Due), ("exam", DateKind::Opens), ("exam", DateKind::Closes)];
     assert_eq!(all, expected.map(|(slug, kind)| (slug.to_owned(), kind)));
     assert_eq!(dates(&class, "eve", &ListDatesRequest::default()), []);
     assert_eq!(dates(&class, "root", &ListDatesRequest::default()), [], "the admin is not enrolled in any course");
-    let named = ListDatesRequest { course: "cs101".into(), ..ListDatesRequest::default() };
-    assert_eq!(class.world.query("eve", |view| list_dates(view, &named)).unwrap_err(), "NOT_FOUND");
+    let named = ListDatesRequest { ..cs101() };
+    assert_eq!(class.ask("eve", &named).unwrap_err(), "NOT_FOUND");
     assert_eq!(dates(&class, "root", &named), upcoming);
 }
 
@@ -56,15 +51,10 @@ fn calendar_reflects_extensions_and_deletions() {
     let own = ("soon".to_owned(), DateKind::Due, 9);
     assert_eq!(dates(&class, "ada", &ListDatesRequest::default()).last(), Some(&own));
     assert_eq!(dates(&class, "bob", &ListDatesRequest::default())[0].2, 2);
-    let request = v1::DeleteAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "exam".into(),
-        ..v1::DeleteAssignmentRequest::default()
-    };
-    class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(request)).unwrap();
+    class.send("ines", v1::DeleteAssignmentRequest { ..on("exam") }).unwrap();
     assert_eq!(dates(&class, "ada", &ListDatesRequest::default()), [own]);
-    let with_cancelled = ListDatesRequest { cancelled: true, ..ListDatesRequest::default() };
-    let listed = ask(&class, "ada", &with_cancelled).dates;
+    let with_cancelled = ListDatesRequest { cancelled: true, ..Default::default() };
+    let listed = class.ask("ada", &with_cancelled).unwrap().dates;
     let listed: Vec<_> = listed.iter().map(|date| (&*date.assignment_slug, date.cancelled)).collect();
     assert_eq!(listed, [("exam", true), ("soon", false)]);
 }
@@ -74,7 +64,7 @@ fn hides_excused_assignments() {
     let mut class = class();
     class.set_override("soon", "ada", OverrideSettings { excused: true, ..OverrideSettings::default() });
     assert_eq!(dates(&class, "ada", &ListDatesRequest::default()).len(), 1);
-    let listed = ask(&class, "ada", &ListDatesRequest { cancelled: true, ..ListDatesRequest::default() }).dates;
+    let listed = class.ask("ada", &ListDatesRequest { cancelled: true, ..Default::default() }).unwrap().dates;
     assert_eq!((&*listed[0].assignment_slug, listed[0].cancelled), ("soon", true));
 }
 
@@ -87,9 +77,9 @@ fn pagination_returns_every_date() {
     let whole = dates(&class, "ada", &ListDatesRequest::default());
     let (mut paged, mut page_token) = (Vec::new(), String::new());
     loop {
-        let request = ListDatesRequest { page_size: 4, page_token, ..ListDatesRequest::default() };
+        let request = ListDatesRequest { page_size: 4, page_token, ..Default::default() };
         paged.extend(dates(&class, "ada", &request));
-        page_token = ask(&class, "ada", &request).next_page_token;
+        page_token = class.ask("ada", &request).unwrap().next_page_token;
         if page_token.is_empty() {
             break;
         }

@@ -2,7 +2,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{AccountRights, EnrollmentState, UpdateEnrollmentRequest, UpdateEnrollmentResponse};
 
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101};
 use crate::testing::World;
 
 /// Creates three accounts: an admin (root), a course creator (ines) and a user without rights (ada).
@@ -15,24 +15,22 @@ fn world() -> World {
 }
 
 fn create_request(slug: &str) -> CreateCourseRequest {
-    CreateCourseRequest { slug: slug.into(), title: "Computing".into(), ..CreateCourseRequest::default() }
+    CreateCourseRequest { slug: slug.into(), title: "Computing".into(), ..Default::default() }
 }
 
-fn create_as(world: &mut World, by: &str, request: CreateCourseRequest) -> std::result::Result<Course, String> {
-    let response: CreateCourseResponse = world.run(by, Body::CreateCourse(request))?;
-    Ok(response.course.unwrap())
+fn create_as(world: &mut World, by: &str, request: CreateCourseRequest) -> RunResult<Course> {
+    Ok(world.send(by, request)?.course.unwrap())
 }
 
 fn update_request(slug: &str) -> UpdateCourseRequest {
-    UpdateCourseRequest { course: slug.into(), ..UpdateCourseRequest::default() }
+    UpdateCourseRequest { course: slug.into(), ..Default::default() }
 }
 
-fn update_as(world: &mut World, by: &str, request: UpdateCourseRequest) -> std::result::Result<Course, String> {
-    let response: UpdateCourseResponse = world.run(by, Body::UpdateCourse(request))?;
-    Ok(response.course.unwrap())
+fn update_as(world: &mut World, by: &str, request: UpdateCourseRequest) -> RunResult<Course> {
+    Ok(world.send(by, request)?.course.unwrap())
 }
 
-fn move_to(world: &mut World, by: &str, state: CourseState) -> std::result::Result<CourseState, String> {
+fn move_to(world: &mut World, by: &str, state: CourseState) -> RunResult<CourseState> {
     update_as(world, by, UpdateCourseRequest { state: Some(state.into()), ..update_request("cs101") })
         .map(|course| course.state())
 }
@@ -43,9 +41,8 @@ fn add_student(world: &mut World, username: &str) {
     world.enroll(&course_id, &user_id, EnrollmentType::Student);
 }
 
-fn slugs(world: &World, by: &str, all: bool) -> std::result::Result<Vec<String>, String> {
-    let request = ListCoursesRequest { all, ..ListCoursesRequest::default() };
-    let response = world.query(by, |view| list_courses(view, &request))?;
+fn slugs(world: &World, by: &str, all: bool) -> RunResult<Vec<String>> {
+    let response = world.ask(by, &ListCoursesRequest { all, ..Default::default() })?;
     Ok(response.courses.into_iter().map(|course| course.slug).collect())
 }
 
@@ -89,7 +86,7 @@ fn unpublished_course_is_hidden_from_students() {
     let mut world = world();
     create_as(&mut world, "ines", create_request("cs101")).unwrap();
     add_student(&mut world, "ada");
-    let get = |world: &World| world.query("ada", |view| get_course(view, &GetCourseRequest { course: "cs101".into() }));
+    let get = |world: &World| world.ask("ada", &GetCourseRequest { ..cs101() });
     assert_eq!(get(&world).unwrap_err(), "NOT_FOUND");
     assert_eq!(slugs(&world, "ada", false), Ok(vec![]));
     move_to(&mut world, "ines", CourseState::Available).unwrap();
@@ -106,11 +103,10 @@ fn only_current_instructors_update_course() {
     assert_eq!(move_to(&mut world, "ada", CourseState::Completed), Err("WRONG_ROLE".into()));
     let role = |user: &str, kind: EnrollmentType, state: EnrollmentState| {
         Body::UpdateEnrollment(UpdateEnrollmentRequest {
-            course: "cs101".into(),
             user: user.into(),
             r#type: Some(kind.into()),
             state: Some(state.into()),
-            ..Default::default()
+            ..cs101()
         })
     };
     let promote = role("ada", EnrollmentType::Instructor, EnrollmentState::Active);
@@ -207,8 +203,7 @@ fn only_admins_list_all_courses() {
     assert_eq!(slugs(&world, "root", true), Ok(vec!["a".into(), "b".into(), "c".into()]));
     assert_eq!(slugs(&world, "root", false), Ok(vec![]));
     let page = |page_token: String| {
-        let request = ListCoursesRequest { page_size: 2, page_token, ..ListCoursesRequest::default() };
-        world.query("ines", |view| list_courses(view, &request)).unwrap()
+        world.ask("ines", &ListCoursesRequest { page_size: 2, page_token, ..Default::default() }).unwrap()
     };
     let first = page(String::new());
     let second = page(first.next_page_token);

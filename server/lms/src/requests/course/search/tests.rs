@@ -1,8 +1,7 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{CreateThreadRequest, OverriddenDate, OverrideSettings};
+use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 
 /// Returns the hits that the user would get if every document in the course matched. Each hit is (kind, title, whether
 /// the text matched).
@@ -31,24 +30,13 @@ fn candidates(class: &Class) -> Vec<Candidate> {
     both.collect()
 }
 
-fn create_thread(class: &mut Class, who: &str, title: &str, visibility: ThreadVisibility) {
-    let request = CreateThreadRequest {
-        course: "cs101".into(),
-        title: title.into(),
-        body: "Why?".into(),
-        visibility: visibility.into(),
-        ..CreateThreadRequest::default()
-    };
-    class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).unwrap();
-}
-
 #[test]
 fn hits_are_filtered_by_current_visibility() {
     let mut class = Class::new();
     let later = class.world.now_ms + HOUR_MS;
     class.assignment("locked", 1, |it| (it.unlock_at_ms, it.due_at_ms) = (Some(later), Some(later)));
     class.assignment("hidden", 1, |it| it.published = false);
-    create_thread(&mut class, "bob", "Mine", ThreadVisibility::Private);
+    class.by("bob").create_thread("Mine", "Why?", ThreadVisibility::Private).unwrap();
     let (locked, hidden) = ("Title of locked".to_owned(), "Title of hidden".to_owned());
     let (assignment, thread) = (SearchKind::Assignment, SearchKind::Thread);
     assert_eq!(found(&class, "ada"), [(assignment, locked.clone(), false)]);
@@ -67,8 +55,6 @@ fn drops_hits_in_text_edited_since_indexing() {
     class.assignment("hw1", 1, |it| it.description = "the model solution, by mistake".into());
     let before = candidates(&class);
     let request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         settings: Some(v1::AssignmentSettings {
             title: "Title of hw1".into(),
             points_possible: 1,
@@ -78,9 +64,9 @@ fn drops_hits_in_text_edited_since_indexing() {
             ..v1::AssignmentSettings::default()
         }),
         revision: 1,
-        ..v1::UpdateAssignmentRequest::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
+    class.send("ines", request).unwrap();
     let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
     assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "only the unchanged title still matches");
 }
@@ -114,14 +100,11 @@ fn user_can_search_only_own_courses() {
 fn events_determine_which_documents_are_reindexed() {
     let mut class = Class::new();
     for number in 0..120 {
-        create_thread(&mut class, "tom", &format!("Question {number}"), ThreadVisibility::Course);
+        class.by("tom").create_thread(&format!("Question {number}"), "Why?", ThreadVisibility::Course).unwrap();
     }
     let event = class.world.events.iter().find(|event| event.kind == v1::EventKind::Thread).unwrap().clone();
     assert_eq!(touched(&class.world.store, &event).unwrap(), Touched::Documents(vec![DocumentId::Thread(120)]));
-    let list_threads = threads::list_threads;
-    let oldest = class.world.query("tom", |view| {
-        list_threads(view, &v1::ListThreadsRequest { course: "cs101".into(), page_size: 500, ..Default::default() })
-    });
+    let oldest = class.ask("tom", &v1::ListThreadsRequest { page_size: 500, ..cs101() });
     let thread_id = oldest.unwrap().threads.pop().unwrap().thread_id;
     let event = Event { id: thread_id, ..event };
     assert_eq!(touched(&class.world.store, &event).unwrap(), Touched::Documents(vec![DocumentId::Thread(1)]));
@@ -154,7 +137,7 @@ fn document_name_is_parsed_back_to_same_id() {
 #[test]
 fn hidden_messages_are_not_searchable() {
     let mut class = Class::new();
-    create_thread(&mut class, "bob", "Ours", ThreadVisibility::Course);
+    class.by("bob").create_thread("Ours", "Why?", ThreadVisibility::Course).unwrap();
     let before = candidates(&class);
     let hit_pages = |class: &Class| -> Vec<u32> {
         let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
@@ -162,36 +145,27 @@ fn hidden_messages_are_not_searchable() {
     };
     assert_eq!(hit_pages(&class), [0, 1]);
     // The clock hasn't advanced, so the stamp must change without a new timestamp.
-    let hide = v1::HideMessageRequest { course: "cs101".into(), number: 1, message: 1, ..Default::default() };
-    class.world.run::<v1::HideMessageResponse>("tom", Body::HideMessage(hide)).unwrap();
+    class.send("tom", v1::HideMessageRequest { number: 1, message: 1, ..cs101() }).unwrap();
     assert_eq!(hit_pages(&class), [0], "the thread matches but the hidden message doesn't");
     let thread = DocumentId::Thread(1);
     assert_eq!(text(&class.world.store, &class.course_id, &thread).unwrap(), Some(Text::Pages(Vec::new())));
-    let make_private = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
-    class.world.run::<v1::MakeThreadPrivateResponse>("tom", Body::MakeThreadPrivate(make_private)).unwrap();
+    let make_private = v1::MakeThreadPrivateRequest { number: 1, ..cs101() };
+    class.send("tom", make_private).unwrap();
     assert_eq!((hit_pages(&class), found(&class, "ada")), (vec![], vec![]));
 }
 
 #[test]
 fn drops_stale_hits_in_edited_announcement() {
     let mut class = Class::new();
-    let course = || "cs101".to_owned();
-    let announce = v1::CreateAnnouncementRequest {
-        course: course(),
-        title: "Room".into(),
-        body: "Room 5".into(),
-        sections: Vec::new(),
-    };
-    let created: v1::CreateAnnouncementResponse = class.world.run("tom", Body::CreateAnnouncement(announce)).unwrap();
+    let created = class.by("tom").announce("Room", "Room 5").unwrap();
     let before = candidates(&class);
     // The clock hasn't advanced, so the stamp must change without a new timestamp.
     let update = v1::UpdateAnnouncementRequest {
-        course: course(),
         announcement_id: created.announcement.unwrap().announcement_id,
         body: Some("Room 7".into()),
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run::<v1::UpdateAnnouncementResponse>("tom", Body::UpdateAnnouncement(update)).unwrap();
+    class.send("tom", update).unwrap();
     let hits = class.world.query("ada", |view| check_candidates(view, before)).unwrap();
     assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "the unchanged title still matches");
 }

@@ -1,14 +1,10 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::AuditRecord;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::AssignmentSettings;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::coursework::files;
-use crate::requests::grading::grades;
-
-type RequestResult<T> = std::result::Result<T, String>;
 
 fn settings() -> AssignmentSettings {
     AssignmentSettings {
@@ -21,15 +17,8 @@ fn settings() -> AssignmentSettings {
     }
 }
 
-fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentSettings) -> RequestResult<v1::Assignment> {
-    let request = v1::CreateAssignmentRequest {
-        course: "cs101".into(),
-        slug: slug.into(),
-        settings: Some(settings),
-        attachments_upload_id: String::new(),
-    };
-    let created: v1::CreateAssignmentResponse = class.world.run(who, Body::CreateAssignment(request))?;
-    Ok(created.assignment.unwrap())
+fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentSettings) -> RunResult<v1::Assignment> {
+    Ok(class.by(who).create_assignment(slug, settings)?.assignment.unwrap())
 }
 
 fn update(
@@ -37,30 +26,19 @@ fn update(
     revision: u64,
     settings: AssignmentSettings,
     attachments_upload_id: Option<String>,
-) -> RequestResult<v1::Assignment> {
+) -> RunResult<v1::Assignment> {
     let request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         settings: Some(settings),
         attachments_upload_id,
         reason: "snow".into(),
         revision,
-        lower: false,
-        forget_starters: false,
+        ..on("hw1")
     };
-    let updated: v1::UpdateAssignmentResponse = class.world.run("ines", Body::UpdateAssignment(request))?;
-    Ok(updated.assignment.unwrap())
+    Ok(class.send("ines", request)?.assignment.unwrap())
 }
 
-fn delete(class: &mut Class, who: &str) -> RequestResult<()> {
-    let request =
-        v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), reason: String::new() };
-    class.world.run::<v1::DeleteAssignmentResponse>(who, Body::DeleteAssignment(request)).map(|_| ())
-}
-
-fn get(class: &Class, who: &str) -> RequestResult<v1::Assignment> {
-    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    Ok(class.world.query(who, |view| get_assignment(view, &request))?.assignment.unwrap())
+fn delete(class: &mut Class, who: &str) -> RunResult<()> {
+    class.send(who, v1::DeleteAssignmentRequest { ..on("hw1") }).map(|_| ())
 }
 
 fn audit_records(class: &Class) -> Vec<AuditRecord> {
@@ -110,14 +88,13 @@ fn students_only_see_published_assignments() {
     assert_eq!(create(&mut class, "eve", "hw1", settings()).unwrap_err(), "NOT_FOUND");
     create(&mut class, "tom", "hw1", AssignmentSettings { published: false, ..settings() }).unwrap();
     assert_eq!(class.world.events[0].audience, Audience::Staff);
-    assert_eq!(get(&class, "ada").unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("ada").assignment("hw1").unwrap_err(), "NOT_FOUND");
     create(&mut class, "tom", "hw2", settings()).unwrap();
-    let request = v1::ListAssignmentsRequest { course: "cs101".into(), ..Default::default() };
-    let count = |who: &str| class.world.query(who, |view| list_assignments(view, &request)).unwrap().assignments.len();
+    let count = |who: &str| class.view_of(who).assignments().unwrap().len();
     assert_eq!((count("ada"), count("tom")), (1, 2));
     update(&mut class, 1, settings(), None).unwrap();
     assert_eq!(class.world.events.last().unwrap().audience, Audience::Course);
-    assert_eq!(get(&class, "ada").unwrap().revision, 2);
+    assert_eq!(class.view_of("ada").assignment("hw1").unwrap().revision, 2);
 }
 
 #[test]
@@ -148,7 +125,7 @@ fn assignment_with_work_cannot_be_deleted_or_unpublished() {
     create(&mut class, "ines", "hw1", settings()).unwrap();
     assert_eq!(delete(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
     delete(&mut class, "ines").unwrap();
-    assert_eq!(get(&class, "ines").unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("ines").assignment("hw1").unwrap_err(), "NOT_FOUND");
     assert_eq!(audit_records(&class)[0].action, "assignment.delete");
     let locked = AssignmentSettings { lock_at_ms: Some(class.world.now_ms - 1), ..settings() };
     create(&mut class, "ines", "hw1", locked.clone()).expect("the slug is free again");
@@ -192,13 +169,13 @@ fn students_see_status_and_staff_see_counts() {
     class.submit("ada", "hw1", "again", "").unwrap();
     let submitted_at = class.world.now_ms;
     class.world.now_ms += HOUR_MS + 60_001;
-    let ada = get(&class, "ada").unwrap();
+    let ada = class.view_of("ada").assignment("hw1").unwrap();
     assert!(ada.counts.is_none());
     let mine = ada.mine.unwrap();
     assert_eq!((mine.attempts_used, mine.submitted_at_ms), (2, Some(submitted_at)));
     assert_eq!((mine.late, mine.missing, mine.due_at_ms), (false, false, due_at_ms));
-    assert!(get(&class, "bob").unwrap().mine.unwrap().missing);
-    let tom = get(&class, "tom").unwrap();
+    assert!(class.view_of("bob").assignment("hw1").unwrap().mine.unwrap().missing);
+    let tom = class.view_of("tom").assignment("hw1").unwrap();
     assert!(tom.mine.is_none());
     let counts = tom.counts.unwrap();
     assert_eq!((counts.students, counts.submitted, counts.needs_grading), (2, 1, 1));
@@ -206,7 +183,7 @@ fn students_see_status_and_staff_see_counts() {
 
 /// Returns a student's daily late deduction for `hw1` and their remaining late days.
 fn lateness(class: &Class, who: &str) -> (Option<u32>, Option<u32>) {
-    let mine = get(class, who).unwrap().mine.unwrap();
+    let mine = class.view_of(who).assignment("hw1").unwrap().mine.unwrap();
     (mine.late_policy.map(|late| late.deduct), mine.late_days_left)
 }
 
@@ -222,8 +199,7 @@ fn shows_late_deduction_and_remaining_days() {
     class.submit("ada", "hw1", "two hours late", "").unwrap();
     assert_eq!(lateness(&class, "ada"), (Some(1_000), Some(2)), "ada has spent one late day");
     assert_eq!(lateness(&class, "bob"), (Some(1_000), Some(3)), "bob has spent no late days");
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let grades = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let grades = class.view_of("ada").my_grades().unwrap();
     assert_eq!(grades.late_days_left, Some(2), "the grade list shows the same late days");
     class.set_override("hw1", "bob", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
     assert_eq!(lateness(&class, "bob"), (None, None), "excused work has no late penalty");
@@ -233,7 +209,6 @@ fn shows_late_deduction_and_remaining_days() {
 fn create_unopened_assignment(class: &mut Class) -> String {
     let upload = class.upload("ines", &[("questions.pdf", b"Question 1")]);
     let request = v1::CreateAssignmentRequest {
-        course: "cs101".into(),
         slug: "hw1".into(),
         settings: Some(AssignmentSettings {
             description: "Prove it.".into(),
@@ -242,9 +217,9 @@ fn create_unopened_assignment(class: &mut Class) -> String {
             ..settings()
         }),
         attachments_upload_id: upload,
+        ..cs101()
     };
-    let created: v1::CreateAssignmentResponse = class.world.run("ines", Body::CreateAssignment(request)).unwrap();
-    created.assignment.unwrap().attachments[0].file_id.clone()
+    class.send("ines", request).unwrap().assignment.unwrap().attachments[0].file_id.clone()
 }
 
 /// Returns whether user `who` can read the assignment's content in each of three ways: getting the assignment, listing
@@ -265,13 +240,12 @@ fn can_read_content(class: &Class, who: &str, file_id: &str) -> [bool; 3] {
         );
         has_description
     };
-    let list = v1::ListAssignmentsRequest { course: "cs101".into(), ..v1::ListAssignmentsRequest::default() };
-    let listed = class.world.query(who, |view| list_assignments(view, &list)).unwrap().assignments.remove(0);
+    let listed = class.view_of(who).assignments().unwrap().remove(0);
     let downloads = class.world.query(who, |view| files::open_file(view, file_id));
     if let Err(refused) = &downloads {
         assert_eq!(refused, "NOT_FOUND");
     }
-    [has_content(get(class, who).unwrap()), has_content(listed), downloads.is_ok()]
+    [has_content(class.view_of(who).assignment("hw1").unwrap()), has_content(listed), downloads.is_ok()]
 }
 
 #[test]
@@ -284,8 +258,7 @@ fn content_is_hidden_until_assignment_opens() {
     for staff in ["tom", "ines", "root"] {
         assert_eq!(can_read_content(&class, staff, &file_id), [true; 3], "{staff}");
     }
-    let home =
-        class.world.query("ada", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of("ada").home().unwrap();
     assert_eq!((&*home.due[0].title, home.due[0].unlock_at_ms), ("Homework", Some(class.world.now_ms + HOUR_MS)));
     class.world.now_ms += HOUR_MS;
     assert_eq!(can_read_content(&class, "ada", &file_id), [true; 3]);
@@ -297,7 +270,7 @@ fn postponing_open_date_hides_content_again() {
     let file_id = create_unopened_assignment(&mut class);
     class.world.now_ms += HOUR_MS;
     assert_eq!(can_read_content(&class, "ada", &file_id), [true; 3]);
-    let again = get(&class, "ines").unwrap();
+    let again = class.view_of("ines").assignment("hw1").unwrap();
     let settings = AssignmentSettings { unlock_at_ms: Some(class.world.now_ms + 1), ..again.settings.clone().unwrap() };
     update(&mut class, again.revision, settings, None).unwrap();
     assert_eq!(can_read_content(&class, "ada", &file_id), [false; 3]);
@@ -307,16 +280,16 @@ fn postponing_open_date_hides_content_again() {
 fn notifies_watchers_when_assignment_opens() {
     let mut class = Class::new();
     create_unopened_assignment(&mut class);
-    let id = get(&class, "ines").unwrap().assignment_id;
+    let id = class.view_of("ines").assignment("hw1").unwrap().assignment_id;
     let opened = |class: &Class| {
         let events = class.world.events.iter().filter(|event| event.kind == EventKind::Assignment);
         events.map(|event| (event.id.clone(), event.audience.clone())).collect::<Vec<_>>()
     };
     class.world.now_ms += HOUR_MS - 1;
-    class.world.run::<()>("", Body::Advance(lectern_proto::internal::v1::Advance::default())).unwrap();
+    class.send("", lectern_proto::internal::v1::Advance::default()).unwrap();
     assert_eq!(opened(&class), []);
     class.world.now_ms += 1;
-    class.world.run::<()>("", Body::Advance(lectern_proto::internal::v1::Advance::default())).unwrap();
+    class.send("", lectern_proto::internal::v1::Advance::default()).unwrap();
     assert_eq!(opened(&class), [(id, Audience::Course)]);
 }
 
@@ -328,15 +301,15 @@ fn assignment_is_over_after_due_date() {
     let lock_at_ms = now_ms + 5 * HOUR_MS;
     class.assignment("hw1", 10, |it| it.lock_at_ms = Some(lock_at_ms));
     class.assignment("paper", 10, |it| it.submission_types = vec![SubmissionType::OnPaper.into()]);
-    let is_over = |class: &Class| ["ada", "bob"].map(|who| get(class, who).unwrap().mine.unwrap().over);
+    let is_over =
+        |class: &Class| ["ada", "bob"].map(|who| class.view_of(who).assignment("hw1").unwrap().mine.unwrap().over);
     class.submit("ada", "hw1", "in time", "").unwrap();
     let in_time_until_ms = now_ms + HOUR_MS + i64::from(limits::GRACE_SECONDS) * 1000;
     class.world.now_ms = in_time_until_ms;
     assert_eq!(is_over(&class), [false, false], "within the grace period");
     class.world.now_ms = in_time_until_ms + 1;
     assert_eq!(is_over(&class), [true, false], "bob can still submit late");
-    let paper = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "paper".into() };
-    let paper = class.world.query("bob", |view| get_assignment(view, &paper)).unwrap().assignment.unwrap();
+    let paper = class.view_of("bob").assignment("paper").unwrap();
     assert!(paper.mine.unwrap().over, "an on-paper assignment is over once due");
     class.world.now_ms = lock_at_ms + 1;
     assert_eq!(is_over(&class), [true, true], "the assignment is locked");
@@ -354,7 +327,7 @@ fn assignment_without_due_date_ends_on_close() {
     let mut class = Class::new();
     let lock_at_ms = class.world.now_ms + HOUR_MS;
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (None, Some(lock_at_ms)));
-    let is_over = |class: &Class| get(class, "ada").unwrap().mine.unwrap().over;
+    let is_over = |class: &Class| class.view_of("ada").assignment("hw1").unwrap().mine.unwrap().over;
     class.world.now_ms = lock_at_ms;
     assert!(!is_over(&class), "submissions are still accepted");
     class.world.now_ms += 1;
@@ -369,13 +342,12 @@ fn counts_leave_out_former_students() {
     class.submit("bob", "hw1", "text", "").unwrap();
     class.change_grades("hw1", v1::change_grades_request::What::Csv(b"student,score\nada,5\n".to_vec()));
     let set_state = |class: &mut Class, state: v1::EnrollmentState| {
-        let (course, user, state) = ("cs101".into(), "ada".into(), Some(state.into()));
-        let request = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
-        class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+        let (user, state) = ("ada".into(), Some(state.into()));
+        class.send("ines", v1::UpdateEnrollmentRequest { user, state, ..cs101() }).unwrap();
     };
     for (state, expected) in [(v1::EnrollmentState::Inactive, (1, 1, 0)), (v1::EnrollmentState::Active, (2, 2, 1))] {
         set_state(&mut class, state);
-        let counts = get(&class, "ines").unwrap().counts.unwrap();
+        let counts = class.view_of("ines").assignment("hw1").unwrap().counts.unwrap();
         assert_eq!((counts.students, counts.submitted, counts.graded), expected);
     }
 }

@@ -1,9 +1,7 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, Presence, SubmissionType};
 
-use super::list_attendance;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, on};
 
 /// Returns a class with ada in section A, bob in section B, and an assignment `lab` that takes no submissions.
 fn class() -> Class {
@@ -16,37 +14,25 @@ fn class() -> Class {
     class
 }
 
-fn open(class: &mut Class, who: &str, section: &str) -> Result<String, String> {
-    let (course, assignment, section) = ("cs101".into(), "lab".into(), section.into());
-    let request = v1::OpenRoomCodeRequest { course, assignment, section, ..Default::default() };
-    class.world.run::<v1::OpenRoomCodeResponse>(who, Body::OpenRoomCode(request)).map(|it| it.code.unwrap().code)
+fn open(class: &mut Class, who: &str, section: &str) -> RunResult<String> {
+    class.send(who, v1::OpenRoomCodeRequest { section: section.into(), ..on("lab") }).map(|it| it.code.unwrap().code)
 }
 
 fn close(class: &mut Class, section: &str) -> v1::CloseRoomCodeResponse {
-    let (course, assignment, section) = ("cs101".into(), "lab".into(), section.into());
-    let request = v1::CloseRoomCodeRequest { course, assignment, section, mark_absent: true };
-    class.world.run("ines", Body::CloseRoomCode(request)).unwrap()
+    class.send("ines", v1::CloseRoomCodeRequest { section: section.into(), mark_absent: true, ..on("lab") }).unwrap()
 }
 
-fn check_in(class: &mut Class, who: &str, code: &str) -> Result<v1::CheckInResponse, String> {
-    class.world.run(who, Body::CheckIn(v1::CheckInRequest { course: String::new(), code: code.into() }))
+fn check_in(class: &mut Class, who: &str, code: &str) -> RunResult<v1::CheckInResponse> {
+    class.send(who, v1::CheckInRequest { course: String::new(), code: code.into() })
 }
 
-fn mark(class: &mut Class, who: &str, user: &str, presence: Presence) -> Result<v1::AttendanceRow, String> {
-    let request = v1::MarkAttendanceRequest {
-        course: "cs101".into(),
-        assignment: "lab".into(),
-        users: vec![user.into()],
-        presence: presence.into(),
-        ..v1::MarkAttendanceRequest::default()
-    };
-    class.world.run::<v1::MarkAttendanceResponse>(who, Body::MarkAttendance(request)).map(|mut it| it.rows.remove(0))
+fn mark(class: &mut Class, who: &str, user: &str, presence: Presence) -> RunResult<v1::AttendanceRow> {
+    let request = v1::MarkAttendanceRequest { users: vec![user.into()], presence: presence.into(), ..on("lab") };
+    class.send(who, request).map(|mut it| it.rows.remove(0))
 }
 
 fn list(class: &Class, who: &str, section: &str) -> Vec<(String, Presence)> {
-    let (course, assignment, section) = ("cs101".into(), "lab".into(), section.into());
-    let request = v1::ListAttendanceRequest { course, assignment, section, ..Default::default() };
-    let rows = class.world.query(who, |view| list_attendance(view, &request)).unwrap().rows;
+    let rows = class.ask(who, &v1::ListAttendanceRequest { section: section.into(), ..on("lab") }).unwrap().rows;
     rows.iter().map(|row| (row.student.clone().unwrap().username, row.presence())).collect()
 }
 
@@ -122,9 +108,7 @@ fn clearing_attendance_notifies_all_staff() {
 #[test]
 fn attendance_never_replaces_manually_entered_grade() {
     let mut class = class();
-    let (course, assignment, user) = ("cs101".into(), "lab".into(), "ada".into());
-    let request = v1::SetGradeRequest { course, assignment, user, score: POINT, ..Default::default() };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+    class.send("ines", v1::SetGradeRequest { user: "ada".into(), score: POINT, ..on("lab") }).unwrap();
     let code = open(&mut class, "tom", "").unwrap();
     assert_eq!(check_in(&mut class, "ada", &code).unwrap_err(), "WRONG_STATE");
     assert_eq!(mark(&mut class, "tom", "ada", Presence::Absent).unwrap_err(), "WRONG_STATE");

@@ -1,7 +1,5 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, on};
 
 fn class() -> Class {
     let mut class = Class::new();
@@ -9,25 +7,13 @@ fn class() -> Class {
     class
 }
 
-fn save(
-    class: &mut Class,
-    who: &str,
-    text: &str,
-    base_revision: u64,
-) -> std::result::Result<v1::SaveDraftResponse, String> {
-    let request = v1::SaveDraftRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: text.into(),
-        base_revision,
-        device_label: "laptop".into(),
-    };
-    class.world.run(who, Body::SaveDraft(request))
+fn save(class: &mut Class, who: &str, text: &str, base_revision: u64) -> RunResult<v1::SaveDraftResponse> {
+    let request = v1::SaveDraftRequest { text: text.into(), base_revision, device_label: "laptop".into(), ..on("hw1") };
+    class.send(who, request)
 }
 
-fn get(class: &Class, who: &str, revision: u64) -> std::result::Result<v1::DraftRevision, String> {
-    let request = v1::GetDraftRequest { course: "cs101".into(), assignment: "hw1".into(), revision, own: false };
-    Ok(class.world.query(who, |view| get_draft(view, &request))?.draft.unwrap())
+fn get(class: &Class, who: &str, revision: u64) -> RunResult<v1::DraftRevision> {
+    Ok(class.ask(who, &v1::GetDraftRequest { revision, ..on("hw1") })?.draft.unwrap())
 }
 
 #[test]
@@ -81,16 +67,11 @@ fn lists_recent_revisions_newest_first() {
     }
     assert_eq!(get(&class, "ada", 2).unwrap_err(), "NOT_FOUND");
     assert_eq!(get(&class, "ada", 3).unwrap().text, "text 2");
-    let request = v1::ListDraftRevisionsRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        page_size: 40,
-        ..v1::ListDraftRevisionsRequest::default()
-    };
-    let first = class.world.query("ada", |view| list_draft_revisions(view, &request)).unwrap();
+    let request = v1::ListDraftRevisionsRequest { page_size: 40, ..on("hw1") };
+    let first = class.ask("ada", &request).unwrap();
     assert_eq!((first.revisions[0].revision, &*first.revisions[0].text), (52, ""));
     let request = v1::ListDraftRevisionsRequest { page_token: first.next_page_token, ..request };
-    let rest = class.world.query("ada", |view| list_draft_revisions(view, &request)).unwrap();
+    let rest = class.ask("ada", &request).unwrap();
     assert_eq!((rest.revisions.len(), rest.revisions.last().unwrap().revision), (10, 3));
     assert_eq!(rest.next_page_token, "");
 }

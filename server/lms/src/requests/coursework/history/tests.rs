@@ -1,28 +1,21 @@
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{
-    AccountRights, CheckerSettings, CourseState, EnrollmentType, NotificationKind, SubmissionType,
-};
+use lectern_proto::v1::{CheckerSettings, CourseState, NotificationKind, SubmissionType};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::fixture_files::{bytes, declare};
-use crate::requests::admin::own_records;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::coursework::files;
-use crate::requests::messages::notifications;
 use crate::rules::usage;
 use crate::store::lookup;
 use crate::store::tables::Table;
-
-type Result<T> = std::result::Result<T, String>;
 
 const WORK: (&str, &[u8]) = ("a.py", b"print(1)");
 
 /// Returns a class in which `hw1` accepts files. The class has a third student, Carl.
 fn class() -> Class {
     let mut class = Class::new();
-    let (carl, course_id) = (class.world.person("carl", AccountRights::default()), class.course_id.clone());
-    class.world.enroll(&course_id, &carl, EnrollmentType::Student);
+    class.add_student("carl");
     class.assignment("hw1", 10, |settings| settings.submission_types = vec![SubmissionType::Files.into()]);
     class
 }
@@ -35,47 +28,27 @@ fn team_class() -> Class {
     class
 }
 
-fn set_members(class: &mut Class, members: &[&str]) {
-    let request = v1::SetTeamRequest {
-        course: "cs101".into(),
-        team_set: "labs".into(),
-        team: "Alpha".into(),
-        members: members.iter().map(|&name| name.to_owned()).collect(),
-        ..Default::default()
-    };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(request)).unwrap();
-}
-
 /// Advances the clock by a second and updates `hw1`. If `starter` is given, a file with that content replaces the
 /// assignment's attachments.
 fn update(
     class: &mut Class,
     starter: Option<&str>,
     change: impl FnOnce(&mut v1::UpdateAssignmentRequest),
-) -> Result<()> {
+) -> RunResult<()> {
     class.world.now_ms += 1_000;
     let before = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap();
     let mut request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         settings: before.settings,
         attachments_upload_id: starter.map(|content| class.upload("ines", &[("walk.py", content.as_bytes())])),
         revision: before.revision,
-        ..Default::default()
+        ..on("hw1")
     };
     change(&mut request);
-    class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).map(drop)
+    class.send("ines", request).map(drop)
 }
 
-fn history_before(class: &Class, who: &str, user: &str, before: u32) -> Result<v1::GetHistoryResponse> {
-    let request = v1::GetHistoryRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: user.into(),
-        attempt: 0,
-        before,
-    };
-    class.world.query(who, |view| get_history(view, &request))
+fn history_before(class: &Class, who: &str, user: &str, before: u32) -> RunResult<v1::GetHistoryResponse> {
+    class.ask(who, &v1::GetHistoryRequest { user: user.into(), attempt: 0, before, ..on("hw1") })
 }
 
 fn history(class: &Class, who: &str) -> v1::GetHistoryResponse {
@@ -101,16 +74,10 @@ fn next_push(class: &Class, who: &str, seed: u8) -> v1::GitPush {
 }
 
 /// Announces a git push with a `Pledge` request and uploads its files, without submitting. Returns the pledge's id.
-fn upload(class: &mut Class, who: &str, push: v1::GitPush) -> Result<String> {
+fn upload(class: &mut Class, who: &str, push: v1::GitPush) -> RunResult<String> {
     let pack = bytes(u8::from_str_radix(&push.commit[38..], 16).unwrap(), 5_000);
-    let request = v1::PledgeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        files: vec![declare(WORK.0, WORK.1)],
-        push: Some(push),
-        ..Default::default()
-    };
-    let pledge = class.world.run::<v1::PledgeResponse>(who, Body::Pledge(request))?.pledge.unwrap();
+    let request = v1::PledgeRequest { files: vec![declare(WORK.0, WORK.1)], push: Some(push), ..on("hw1") };
+    let pledge = class.send(who, request)?.pledge.unwrap();
     let session = pledge.upload.unwrap();
     class.send_chunks(who, &session, &[WORK, ("pack", &pack)][..session.files.len()]);
     Ok(pledge.pledge_id)
@@ -131,9 +98,7 @@ fn used_bytes(class: &Class, user_id: &str) -> u64 {
 }
 
 fn is_notified(class: &Class, who: &str) -> bool {
-    let request = v1::ListNotificationsRequest::default();
-    let listed = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
-    listed.notifications.iter().any(|it| it.kind() == NotificationKind::Starter)
+    class.view_of(who).notifications().unwrap().iter().any(|it| it.kind() == NotificationKind::Starter)
 }
 
 #[test]
@@ -194,14 +159,14 @@ fn new_member_continues_team_history() {
     push(&mut class, "ada", 2);
     let of_team = packs(&class, "ada");
     assert!(!can_read(&class, "carl", &of_team[0]));
-    set_members(&mut class, &["ada", "bob", "carl"]);
+    class.by("ines").set_team("labs", "Alpha", &["ada", "bob", "carl"]).unwrap();
     assert_eq!(packs(&class, "carl"), of_team);
     assert!(history(&class, "carl").shared && can_read(&class, "carl", &of_team[0]));
     assert!(!can_read(&class, "ada", &of_carl[0]), "he submitted it alone");
 
     push(&mut class, "carl", 3);
     assert_eq!(packs(&class, "bob").len(), 1, "other owners start a new chain");
-    set_members(&mut class, &["ada", "carl"]);
+    class.by("ines").set_team("labs", "Alpha", &["ada", "carl"]).unwrap();
     push(&mut class, "ada", 4);
     assert_eq!(history(&class, "bob").attempts[0].attempt, 2);
     assert!(!history(&class, "bob").shared && !can_read(&class, "bob", &packs(&class, "ada")[0]));
@@ -241,13 +206,7 @@ fn accepted_late_work_keeps_its_history() {
     class.advance(24 * HOUR_MS);
     let request = push(&mut class, "ada", 1).extension_request.unwrap();
     assert_eq!(request.files.len(), 1);
-    let accept = v1::DecideExtensionRequestRequest {
-        course: "cs101".into(),
-        request_id: request.request_id,
-        accept: true,
-        ..Default::default()
-    };
-    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept)).unwrap();
+    class.by("ines").accept_late_work(request.request_id).unwrap();
     assert!(can_read(&class, "bob", &packs(&class, "bob")[0]));
 }
 
@@ -264,16 +223,8 @@ fn anonymous_grading_hides_history_from_staff() {
     assert_eq!(history_before(&class, "ines", &student, 0).unwrap_err(), "WRONG_ROLE");
     assert_eq!(["ada", "ines", "tom", "root"].map(|who| can_read(&class, who, pack)), [true, false, false, false]);
 
-    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: student,
-        attempt: 1,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(grade)).unwrap();
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    class.send("ines", v1::SetGradeRequest { user: student, attempt: 1, ..on("hw1") }).unwrap();
+    class.by("ines").post_grades("hw1").unwrap();
     assert!(history_before(&class, "tom", "ada", 0).is_ok() && can_read(&class, "tom", pack));
 }
 
@@ -327,7 +278,7 @@ fn personal_data_export_includes_git_packs() {
     push(&mut class, "ada", 1);
     let (mut request, mut files) = (v1::ListOwnRecordsRequest::default(), Vec::new());
     loop {
-        let page = class.world.query("ada", |view| own_records::list_own_records(view, &request)).unwrap();
+        let page = class.ask("ada", &request).unwrap();
         files.extend(page.records.into_iter().flat_map(|record| record.files).map(|file| file.file_id));
         if page.next_page_token.is_empty() {
             break;
@@ -344,7 +295,7 @@ fn erasing_user_deletes_only_their_own_git_packs() {
     push(&mut class, "ada", 2);
     for user in ["carl", "ada"] {
         let erase = v1::EraseUserRequest { user: user.into(), reason: "asked for it".into(), with_work: true };
-        class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(erase)).unwrap();
+        class.send("root", erase).unwrap();
         class.advance(1_000);
     }
     assert_eq!(class.world.store.len(Table::Files), 2, "the team's file and pack stay");
@@ -362,13 +313,7 @@ fn deleting_course_removes_git_packs_and_starter_files() {
     class.advance(24 * HOUR_MS);
     assert!(push(&mut class, "carl", 2).extension_request.is_some());
     for (state, with_work) in [(CourseState::Completed, false), (CourseState::Deleted, true)] {
-        let request = v1::UpdateCourseRequest {
-            course: "cs101".into(),
-            state: Some(state.into()),
-            with_work,
-            ..Default::default()
-        };
-        class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(request)).unwrap();
+        class.send("root", v1::UpdateCourseRequest { state: Some(state.into()), with_work, ..cs101() }).unwrap();
     }
     class.advance(1_000);
     assert_eq!([Table::Files, Table::Chunks, Table::StarterVersions].map(|table| class.world.store.len(table)), [0; 3]);

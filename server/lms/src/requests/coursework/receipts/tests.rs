@@ -1,10 +1,8 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::records::receipt_key::current_key;
 
-fn set(class: &mut Class, who: &str, number: u8) -> std::result::Result<v1::RotateReceiptKeyResponse, String> {
+fn set(class: &mut Class, who: &str, number: u8) -> RunResult<v1::RotateReceiptKeyResponse> {
     let request = SetReceiptKey {
         salt: vec![number; 32],
         public_key: vec![number + 100; 32],
@@ -12,12 +10,11 @@ fn set(class: &mut Class, who: &str, number: u8) -> std::result::Result<v1::Rota
         reason: "a laptop was lost".into(),
         departed_nodes: 7,
     };
-    class.world.run(who, Body::SetReceiptKey(request))
+    class.send(who, request)
 }
 
-fn receipt(class: &Class, who: &str, user: &str) -> std::result::Result<ReceiptData, String> {
-    let request =
-        v1::GetReceiptRequest { course: "cs101".into(), assignment: "hw1".into(), user: user.into(), attempt: 1 };
+fn receipt(class: &Class, who: &str, user: &str) -> RunResult<ReceiptData> {
+    let request = v1::GetReceiptRequest { user: user.into(), attempt: 1, ..on("hw1") };
     class.world.query(who, |view| get_receipt(view, &request))
 }
 
@@ -36,8 +33,7 @@ fn old_keys_are_kept_when_admin_rotates_key() {
     assert_eq!(summary, [("key 1", 101, Some(class.world.now_ms)), ("key 2", 102, None)]);
     assert_eq!(current_key(&class.world.store).unwrap().unwrap().salt, [2; 32]);
     let asked = v1::ListAuditRequest::default();
-    let audit =
-        class.world.query("root", |view| crate::requests::grading::audit::list_audit(view, &asked)).unwrap().entries;
+    let audit = class.ask("root", &asked).unwrap().entries;
     assert_eq!((&*audit[0].action, &*audit[0].before, &*audit[0].after), ("receipt_key.set", "key 1", "key 2"));
     assert_eq!(audit[0].reason, "a laptop was lost");
 }
@@ -73,7 +69,7 @@ fn rejects_malformed_key() {
         SetReceiptKey { public_key: Vec::new(), ..valid.clone() },
         SetReceiptKey { key_id: String::new(), ..valid.clone() },
     ] {
-        let refused = class.world.run::<v1::RotateReceiptKeyResponse>("", Body::SetReceiptKey(wrong));
+        let refused = class.send("", wrong);
         assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
     }
 }
@@ -104,8 +100,7 @@ fn receipt_is_unchanged_when_due_date_moves() {
     let original = receipt(&class, "ada", "").unwrap();
     assert_eq!((original.submission.due_at_ms, original.submission.late), (Some(due_ms), true));
     class.postpone("hw1", due_ms + 2 * HOUR_MS);
-    let request = v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let now = class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap();
+    let now = class.view_of("ada").my_submission("hw1").unwrap().submission.unwrap();
     assert_eq!((now.due_at_ms, now.late), (Some(due_ms + 2 * HOUR_MS), false));
     assert_eq!(receipt(&class, "ada", "").unwrap(), original);
 }

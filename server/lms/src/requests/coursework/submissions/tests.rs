@@ -1,13 +1,12 @@
-use lectern_proto::internal::v1::{Outcome, command::Body, outcome};
+use lectern_proto::internal::v1::{Outcome, outcome};
 use lectern_proto::{
     CHUNK_BYTES,
     v1::{CourseState, ExtensionState, WorkflowState},
 };
 use prost::Message;
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::fixture_files::{bytes, chunk, submit_body};
-use crate::requests::coursework::attempts::{get_submission, list_attempts, list_submissions};
 use crate::requests::coursework::files::open_file;
 
 use super::*;
@@ -29,21 +28,14 @@ fn class_with(change: impl FnOnce(&mut AssignmentSettings)) -> Class {
     class
 }
 
-fn submitted(response: Result<v1::SubmitResponse, String>) -> v1::Submission {
+fn submitted(response: RunResult<v1::SubmitResponse>) -> v1::Submission {
     let response = response.unwrap();
     assert!(response.extension_request.is_none());
     response.submission.unwrap()
 }
 
-type Result<T, E> = std::result::Result<T, E>;
-
 fn attempts_of(class: &Class, who: &str) -> v1::ListAttemptsResponse {
-    let request = v1::ListAttemptsRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        ..v1::ListAttemptsRequest::default()
-    };
-    class.world.query(who, |view| list_attempts(view, &request)).unwrap()
+    class.view_of(who).attempts("hw1").unwrap()
 }
 
 #[test]
@@ -200,13 +192,11 @@ fn enforces_submission_type_and_file_limits() {
     assert_eq!(class.pledge("ada", "hw1", &[("a.pdf", &[0; 11])]).unwrap_err(), "TOO_LARGE");
     assert!(class.pledge("ada", "hw1", &[("a.PDF", &[0; 10]), ("b.tar.gz", b"x")]).is_ok());
     let directory = v1::PledgeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         files: vec![crate::fixture_files::declare("src/a.pdf", b"x")],
         directory: true,
-        ..v1::PledgeRequest::default()
+        ..on("hw1")
     };
-    assert_eq!(class.world.run::<v1::PledgeResponse>("ada", Body::Pledge(directory)).unwrap_err(), "WRONG_TYPE");
+    assert_eq!(class.send("ada", directory).unwrap_err(), "WRONG_TYPE");
 }
 
 #[test]
@@ -214,13 +204,11 @@ fn file_paths_are_kept_when_directory_is_submitted() {
     let mut class = class_with(|settings| settings.submission_types = vec![SubmissionType::Directory.into()]);
     let files: &[(&str, &[u8])] = &[("src/a.c", b"x"), ("src/b.c", b"y")];
     let request = v1::PledgeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         files: files.iter().map(|(name, data)| crate::fixture_files::declare(name, data)).collect(),
         directory: true,
-        ..v1::PledgeRequest::default()
+        ..on("hw1")
     };
-    let pledge = class.world.run::<v1::PledgeResponse>("ada", Body::Pledge(request)).unwrap().pledge.unwrap();
+    let pledge = class.send("ada", request).unwrap().pledge.unwrap();
     class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     let submission = submitted(class.submit("ada", "hw1", "", &pledge.pledge_id));
     assert!(submission.directory);
@@ -267,11 +255,11 @@ fn repeated_idempotency_key_creates_one_attempt() {
 fn withdrawn_pledge_cannot_be_submitted() {
     let mut class = class();
     let pledge = class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
-    let withdraw = || Body::WithdrawPledge(v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id.clone() });
-    assert_eq!(class.world.run::<v1::WithdrawPledgeResponse>("bob", withdraw()).unwrap_err(), "NOT_FOUND");
-    class.world.run::<v1::WithdrawPledgeResponse>("ada", withdraw()).unwrap();
+    let withdraw = || v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id.clone() };
+    assert_eq!(class.send("bob", withdraw()).unwrap_err(), "NOT_FOUND");
+    class.send("ada", withdraw()).unwrap();
     assert_eq!(class.world.events[0].kind, EventKind::Pledge);
-    assert_eq!(class.world.run::<v1::WithdrawPledgeResponse>("ada", withdraw()).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.send("ada", withdraw()).unwrap_err(), "NOT_FOUND");
     assert_eq!(class.submit("ada", "hw1", "", &pledge.pledge_id), Err("UPLOAD_EXPIRED".into()));
 }
 
@@ -280,23 +268,18 @@ fn staff_can_list_all_or_ungraded_submissions() {
     let mut class = class();
     submitted(class.submit("ada", "hw1", "text", ""));
     class.world.now_ms += HOUR_MS + 60_001;
-    let request = |needs_grading| v1::ListSubmissionsRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        needs_grading,
-        ..v1::ListSubmissionsRequest::default()
-    };
-    let all = class.world.query("tom", |view| list_submissions(view, &request(false))).unwrap().submissions;
+    let request = |needs_grading| v1::ListSubmissionsRequest { needs_grading, ..on("hw1") };
+    let all = class.ask("tom", &request(false)).unwrap().submissions;
     let states: Vec<_> =
         all.iter().map(|it| (&*it.submitter.as_ref().unwrap().username, it.state(), it.missing)).collect();
     assert_eq!(states, [("ada", WorkflowState::Submitted, false), ("bob", WorkflowState::Unsubmitted, true)]);
-    let waiting = class.world.query("tom", |view| list_submissions(view, &request(true))).unwrap().submissions;
+    let waiting = class.ask("tom", &request(true)).unwrap().submissions;
     assert_eq!(waiting.len(), 1);
-    assert_eq!(class.world.query("ada", |view| list_submissions(view, &request(false))).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.ask("ada", &request(false)).unwrap_err(), "WRONG_ROLE");
     let mut page = v1::ListSubmissionsRequest { page_size: 1, ..request(false) };
-    let first = class.world.query("tom", |view| list_submissions(view, &page)).unwrap();
+    let first = class.ask("tom", &page).unwrap();
     page.page_token = first.next_page_token;
-    let second = class.world.query("tom", |view| list_submissions(view, &page)).unwrap();
+    let second = class.ask("tom", &page).unwrap();
     assert_eq!(second.submissions[0].submitter.as_ref().unwrap().username, "bob");
     assert_eq!(second.next_page_token, "", "only staff remain, so there is no next page");
 }
@@ -307,9 +290,7 @@ fn student_reads_only_own_attempts() {
     submitted(class.submit("ada", "hw1", "one", ""));
     submitted(class.submit("ada", "hw1", "two", ""));
     let get = |who: &str, user: &str, attempt| {
-        let request =
-            v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), user: user.into(), attempt };
-        class.world.query(who, |view| get_submission(view, &request))
+        class.ask(who, &v1::GetSubmissionRequest { user: user.into(), attempt, ..on("hw1") })
     };
     assert_eq!(get("ada", "", 0).unwrap().submission.unwrap().text, "two");
     assert_eq!(get("ada", "ada", 1).unwrap().submission.unwrap().text, "one");
@@ -323,18 +304,14 @@ fn student_reads_only_own_attempts() {
 #[test]
 fn rejects_text_changed_after_pledge() {
     let mut class = class();
-    let pledge = |text_digest: Vec<u8>| {
-        Body::Pledge(v1::PledgeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            files: vec![crate::fixture_files::declare("a", b"x")],
-            text_digest,
-            ..v1::PledgeRequest::default()
-        })
+    let pledge = |text_digest: Vec<u8>| v1::PledgeRequest {
+        files: vec![crate::fixture_files::declare("a", b"x")],
+        text_digest,
+        ..on("hw1")
     };
     let digest = blake3::hash(b"written in time").as_bytes().to_vec();
-    assert_eq!(class.world.run::<v1::PledgeResponse>("ada", pledge(vec![1])).unwrap_err(), "INVALID_ARGUMENT");
-    let pledged = class.world.run::<v1::PledgeResponse>("ada", pledge(digest)).unwrap().pledge.unwrap();
+    assert_eq!(class.send("ada", pledge(vec![1])).unwrap_err(), "INVALID_ARGUMENT");
+    let pledged = class.send("ada", pledge(digest)).unwrap().pledge.unwrap();
     class.send_chunks("ada", pledged.upload.as_ref().unwrap(), &[("a", b"x")]);
     class.world.now_ms += 30 * 60_000;
     assert_eq!(class.submit("ada", "hw1", "written later", &pledged.pledge_id), Err("DIGEST_MISMATCH".into()));
@@ -348,26 +325,15 @@ fn rejects_comment_changed_after_pledge() {
     let mut pledge_and_submit = |pledged: &str, comment: &str| {
         let digest = if pledged.is_empty() { Vec::new() } else { blake3::hash(pledged.as_bytes()).as_bytes().to_vec() };
         let request = v1::PledgeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
             files: vec![crate::fixture_files::declare("a", b"x")],
             comment_digest: digest,
-            ..v1::PledgeRequest::default()
+            ..on("hw1")
         };
-        let pledge = class.world.run::<v1::PledgeResponse>("ada", Body::Pledge(request)).unwrap().pledge.unwrap();
+        let pledge = class.send("ada", request).unwrap().pledge.unwrap();
         class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
         class.world.now_ms += 1_000;
-        let request = v1::SubmitRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            pledge_id: pledge.pledge_id,
-            comment: comment.into(),
-            ..v1::SubmitRequest::default()
-        };
-        class
-            .world
-            .run::<v1::SubmitResponse>("ada", Body::Submit(request))
-            .map(|reply| reply.submission.unwrap().comment)
+        let request = v1::SubmitRequest { pledge_id: pledge.pledge_id, comment: comment.into(), ..on("hw1") };
+        class.send("ada", request).map(|reply| reply.submission.unwrap().comment)
     };
     assert_eq!(pledge_and_submit("", "the rest of my essay"), Err("DIGEST_MISMATCH".into()));
     assert_eq!(pledge_and_submit("a note", "another note"), Err("DIGEST_MISMATCH".into()));
@@ -379,7 +345,6 @@ fn rejects_comment_changed_after_pledge() {
 fn assignment_with_pending_upload_cannot_be_deleted() {
     let mut class = class();
     class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
-    let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let refused = class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(delete));
+    let refused = class.send("ines", v1::DeleteAssignmentRequest { ..on("hw1") });
     assert_eq!(refused.unwrap_err(), "WRONG_STATE");
 }

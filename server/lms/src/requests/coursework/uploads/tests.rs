@@ -1,10 +1,10 @@
-use lectern_proto::internal::v1::{EnrollmentRecord, UsageRecord, command::Body};
+use lectern_proto::internal::v1::{EnrollmentRecord, UsageRecord};
 use lectern_proto::{
     CHUNK_BYTES,
     v1::{EnrollmentState, SubmissionType},
 };
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 use crate::fixture_files::{bytes, chunk, declare};
 use crate::store::keys::NO_ID;
 use crate::store::tables::Table;
@@ -19,9 +19,8 @@ fn class() -> Class {
     class
 }
 
-fn missing_chunks(class: &Class, user: &str, upload_id: &str) -> std::result::Result<Vec<u32>, String> {
-    let request = v1::GetUploadRequest { upload_id: upload_id.into() };
-    let upload = class.world.query(user, |view| get_upload(view, &request))?.upload.unwrap();
+fn missing_chunks(class: &Class, user: &str, upload_id: &str) -> RunResult<Vec<u32>> {
+    let upload = class.ask(user, &v1::GetUploadRequest { upload_id: upload_id.into() })?.upload.unwrap();
     Ok(upload.files[0].missing.clone())
 }
 
@@ -132,8 +131,7 @@ fn unfinished_uploads_are_counted_against_quotas() {
     let open = class.pledge("ada", "hw1", &[("b", &[2; 40])]).unwrap();
     assert_eq!(class.pledge("ada", "hw1", &[("c", &[3; 30])]).unwrap_err(), "QUOTA_EXCEEDED");
     assert!(class.pledge("bob", "hw1", &[("c", &[3; 30])]).is_ok(), "quotas are per student");
-    let request = v1::WithdrawPledgeRequest { pledge_id: open.pledge_id };
-    class.world.run::<v1::WithdrawPledgeResponse>("ada", Body::WithdrawPledge(request)).unwrap();
+    class.send("ada", v1::WithdrawPledgeRequest { pledge_id: open.pledge_id }).unwrap();
     assert!(class.pledge("ada", "hw1", &[("c", &[3; 30])]).is_ok());
     class.change_course(|course| course.course_quota_bytes = 120);
     assert_eq!(class.begin_upload("ines", &[("book", &[4; 30])]).unwrap_err(), "QUOTA_EXCEEDED");
@@ -230,21 +228,14 @@ fn shared_chunk_is_deleted_with_last_file_that_uses_it() {
     let twice = [&*same, &*same].concat();
     let mut create = |slug: &str, files: &[(&str, &[u8])]| {
         let upload_id = class.upload("ines", files);
-        let request = v1::CreateMaterialRequest {
-            course: "cs101".into(),
-            slug: slug.into(),
-            title: slug.into(),
-            upload_id,
-            ..v1::CreateMaterialRequest::default()
-        };
-        class.world.run::<v1::CreateMaterialResponse>("ines", Body::CreateMaterial(request)).unwrap();
+        let request = v1::CreateMaterialRequest { slug: slug.into(), title: slug.into(), upload_id, ..cs101() };
+        class.send("ines", request).unwrap();
     };
     create("one", &[("one.txt", &same)]);
     create("two", &[("two.txt", &twice)]);
     assert_eq!(class.world.store.len(Table::Chunks), 1);
     for (material, left) in [("two", 1), ("one", 0)] {
-        let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: material.into() };
-        class.world.run::<v1::DeleteMaterialResponse>("ines", Body::DeleteMaterial(request)).unwrap();
+        class.send("ines", v1::DeleteMaterialRequest { material: material.into(), ..cs101() }).unwrap();
         class.advance(0);
         assert_eq!(class.world.store.len(Table::Chunks), left, "after {material}");
     }
@@ -258,8 +249,7 @@ fn reuploaded_chunk_survives_garbage_collection() {
     let files: &[(&str, &[u8])] = &[("a", b"the same")];
     let pledge = class.pledge("ada", "hw1", files).unwrap();
     class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
-    let request = v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id };
-    class.world.run::<v1::WithdrawPledgeResponse>("ada", Body::WithdrawPledge(request)).unwrap();
+    class.send("ada", v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id }).unwrap();
     class.submit_files("bob", "hw1", files).unwrap();
     class.advance(HOUR_MS);
     assert_eq!(class.world.store.len(Table::Chunks), 1);

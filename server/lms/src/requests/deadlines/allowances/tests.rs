@@ -4,24 +4,18 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::fixture_late::rule;
 use crate::records::late_terms;
 use crate::requests::quizzes::fixture::Exam;
 use crate::store::levels;
 
-type TestResult<T> = std::result::Result<T, String>;
-
-fn give(class: &mut Class, who: &str, allowance: &str, units: i32) -> TestResult<v1::GiveUnitsResponse> {
-    let (course, user, allowance) = ("cs101".into(), "ada".into(), allowance.into());
-    class
-        .world
-        .run(who, Body::GiveUnits(v1::GiveUnitsRequest { course, user, allowance, units, reason: String::new() }))
+fn give(class: &mut Class, who: &str, allowance: &str, units: i32) -> RunResult<v1::GiveUnitsResponse> {
+    class.send(who, v1::GiveUnitsRequest { user: "ada".into(), allowance: allowance.into(), units, ..cs101() })
 }
 
 fn left(class: &Class, who: &str) -> Vec<u32> {
-    let request = v1::ListAllowancesRequest { course: "cs101".into(), ..Default::default() };
-    let page = class.world.query(who, |view| list_allowances(view, &request)).unwrap();
+    let page = class.ask(who, &v1::ListAllowancesRequest { ..cs101() }).unwrap();
     page.students.iter().flat_map(|student| &student.allowances).map(|balance| balance.left).collect()
 }
 
@@ -30,11 +24,8 @@ fn is_accepted(class: &mut Class, slug: &str) -> bool {
     class.submit("ada", slug, "work", "").unwrap().submission.is_some()
 }
 
-fn grade(class: &mut Class, slug: &str, attempt: u32, points: i64) -> TestResult<i64> {
-    let (course, assignment, user) = ("cs101".into(), slug.into(), "ada".into());
-    let request =
-        v1::SetGradeRequest { course, assignment, user, attempt, score: points * POINT, ..Default::default() };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).map(|it| it.grade.unwrap().score / POINT)
+fn grade(class: &mut Class, slug: &str, attempt: u32, points: i64) -> RunResult<i64> {
+    class.by("tom").grade_attempt(slug, "ada", attempt, points).map(|it| it.grade.unwrap().score / POINT)
 }
 
 fn retake() -> v1::Retake {
@@ -160,7 +151,7 @@ fn invalid_late_settings_are_refused() {
         (&[("allowance", "none"), ("when-empty", "refuse")], "has no allowance"),
     ] {
         let policy = Some(v1::GradingPolicy { late_rule: Some(rule(options)), ..Default::default() });
-        let request = v1::UpdateGradingPolicyRequest { course: "cs101".into(), policy, ..Default::default() };
+        let request = v1::UpdateGradingPolicyRequest { policy, ..cs101() };
         let error = class.world.expect_refusal("ines", Body::UpdateGradingPolicy(request)).message;
         assert!(error.contains(cause), "{error}");
     }
@@ -200,14 +191,8 @@ fn only_instructors_can_set_late_rules() {
     class.assignment("hw1", 10, |_| {});
     let settings =
         v1::AssignmentSettings { late_rule: Some(rule(&[])), ..class.seen_by("tom", "hw1").settings.unwrap() };
-    let (course, assignment, settings) = ("cs101".into(), "hw1".into(), Some(settings));
-    let update = Body::UpdateAssignment(v1::UpdateAssignmentRequest {
-        course,
-        assignment,
-        settings,
-        revision: 1,
-        ..Default::default()
-    });
+    let settings = Some(settings);
+    let update = Body::UpdateAssignment(v1::UpdateAssignmentRequest { settings, revision: 1, ..on("hw1") });
     assert_eq!(levels::required_level(&update), levels::LATE_RULES);
     assert!(class.world.run::<v1::UpdateAssignmentResponse>("tom", update.clone()).is_err());
     class.world.run::<v1::UpdateAssignmentResponse>("ines", update).unwrap();
@@ -260,9 +245,8 @@ fn late_rule_decides_whether_teammates_are_penalised_together() {
             |class: &Class| ["ada", "bob"].map(|who| class.seen_by(who, "lab").mine.unwrap().score.unwrap() / POINT);
         assert_eq!(scores(&class), expected, "{team}");
 
-        let (course, user, allowance) = ("cs101".into(), "bob".into(), LATE_DAYS.into());
-        let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, reason: String::new() };
-        class.world.run::<v1::GiveUnitsResponse>("ines", Body::GiveUnits(request)).unwrap();
+        let request = v1::GiveUnitsRequest { user: "bob".into(), allowance: LATE_DAYS.into(), units: 1, ..cs101() };
+        class.send("ines", request).unwrap();
         class.advance(0);
         assert_eq!(scores(&class), [10, 10], "{team}");
     }

@@ -1,51 +1,40 @@
 use lectern_grading::calendar::DAY_MS;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::NotificationKind;
 use lectern_proto::v1::TimeRequestState::{Declined, Granted, Pending, Withdrawn};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::fixture_late::rule;
-use crate::requests::messages::notifications;
 
-type TestResult<T> = std::result::Result<T, String>;
-
-fn ask(class: &mut Class, who: &str, slug: &str, hours: u32, reason: &str) -> TestResult<v1::TimeRequest> {
-    let (course, assignment, reason) = ("cs101".into(), slug.into(), reason.into());
-    let request = v1::RequestTimeRequest { course, assignment, seconds: hours * 3_600, reason };
-    class.world.run::<v1::RequestTimeResponse>(who, Body::RequestTime(request)).map(|it| it.request.unwrap())
+fn ask(class: &mut Class, who: &str, slug: &str, hours: u32, reason: &str) -> RunResult<v1::TimeRequest> {
+    let request = v1::RequestTimeRequest { seconds: hours * 3_600, reason: reason.into(), ..on(slug) };
+    class.send(who, request).map(|it| it.request.unwrap())
 }
 
 fn decision(grant: bool) -> v1::DecideTimeRequestRequest {
-    let (course, assignment, user) = ("cs101".into(), "hw1".into(), "ada".into());
-    v1::DecideTimeRequestRequest { course, assignment, user, grant, ..Default::default() }
+    v1::DecideTimeRequestRequest { user: "ada".into(), grant, ..on("hw1") }
 }
 
-fn decide(class: &mut Class, who: &str, request: v1::DecideTimeRequestRequest) -> TestResult<TimeRequestState> {
-    let response: v1::DecideTimeRequestResponse = class.world.run(who, Body::DecideTimeRequest(request))?;
-    Ok(response.request.unwrap().state())
+fn decide(class: &mut Class, who: &str, request: v1::DecideTimeRequestRequest) -> RunResult<TimeRequestState> {
+    Ok(class.send(who, request)?.request.unwrap().state())
 }
 
-fn postpone(class: &mut Class, slugs: &[&str], days: u32) -> TestResult<v1::PostponeDatesResponse> {
+fn postpone(class: &mut Class, slugs: &[&str], days: u32) -> RunResult<v1::PostponeDatesResponse> {
     let request = v1::PostponeDatesRequest {
-        course: "cs101".into(),
         assignments: slugs.iter().map(|slug| (*slug).into()).collect(),
         user: "ada".into(),
         seconds: days * DAY_SECONDS,
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run("ines", Body::PostponeDates(request))
+    class.send("ines", request)
 }
 
-fn count(class: &Class, who: &str) -> TestResult<usize> {
-    let request = v1::ListTimeRequestsRequest { course: "cs101".into(), ..Default::default() };
-    class.world.query(who, |view| list_time_requests(view, &request)).map(|page| page.requests.len())
+fn count(class: &Class, who: &str) -> RunResult<usize> {
+    class.ask(who, &v1::ListTimeRequestsRequest { ..cs101() }).map(|page| page.requests.len())
 }
 
 fn is_notified(class: &Class, who: &str, kind: NotificationKind) -> bool {
-    let request = v1::ListNotificationsRequest::default();
-    let page = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
-    page.notifications.iter().any(|it| it.kind() == kind)
+    class.view_of(who).notifications().unwrap().iter().any(|it| it.kind() == kind)
 }
 
 fn due_ms(class: &Class, who: &str) -> i64 {
@@ -114,8 +103,7 @@ fn erasing_user_deletes_their_extension_requests() {
     for who in ["ada", "bob"] {
         ask(&mut class, who, "hw1", 48, "flu").unwrap();
     }
-    let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked".into(), with_work: true };
-    class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+    class.send("root", v1::EraseUserRequest { user: "ada".into(), reason: "asked".into(), with_work: true }).unwrap();
     class.advance(0);
     assert_eq!([Table::TimeRequests, Table::PendingTimeRequests].map(|table| class.world.store.len(table)), [1, 1]);
 }

@@ -1,13 +1,9 @@
 use lectern_proto::internal::v1::command::Body;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::assignments;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::grading::audit;
-use crate::requests::results::gradebook;
 use crate::store::levels;
-
-type TestResult<R> = std::result::Result<R, String>;
 
 fn at(ms: i64) -> OverriddenDate {
     OverriddenDate { at_ms: Some(ms) }
@@ -15,19 +11,17 @@ fn at(ms: i64) -> OverriddenDate {
 
 fn request(user: &str, section: &str, base_revision: u64, settings: OverrideSettings) -> v1::SetOverrideRequest {
     v1::SetOverrideRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: user.into(),
         section: section.into(),
         settings: Some(settings),
         base_revision,
         reason: "illness".into(),
-        lower: false,
+        ..on("hw1")
     }
 }
 
-fn set(class: &mut Class, who: &str, request: v1::SetOverrideRequest) -> TestResult<v1::Override> {
-    let done: TestResult<v1::SetOverrideResponse> = class.world.run(who, Body::SetOverride(request));
+fn set(class: &mut Class, who: &str, request: v1::SetOverrideRequest) -> RunResult<v1::Override> {
+    let done = class.send(who, request);
     done.map(|done| done.r#override.unwrap())
 }
 
@@ -53,20 +47,11 @@ fn class() -> Class {
 }
 
 fn state(class: &Class, who: &str) -> v1::MySubmissionState {
-    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    class
-        .world
-        .query(who, |view| assignments::get_assignment(view, &request))
-        .unwrap()
-        .assignment
-        .unwrap()
-        .mine
-        .unwrap()
+    class.view_of(who).assignment("hw1").unwrap().mine.unwrap()
 }
 
 fn cell(class: &Class, row: usize) -> v1::GradebookCell {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[row].cells[0]
+    class.view_of("tom").gradebook().unwrap().rows[row].cells[0]
 }
 
 #[test]
@@ -118,8 +103,7 @@ fn excused_work_is_not_missing_or_counted() {
     let excused_cell = cell(&class, 0);
     assert!(excused_cell.excused && !excused_cell.missing);
     assert!(state(&class, "ada").excused && !state(&class, "ada").missing);
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let book = class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    let book = class.view_of("tom").gradebook().unwrap();
     let finals: Vec<Option<i64>> = book.rows.iter().map(|row| row.total.as_ref().unwrap().r#final).collect();
     assert_eq!(finals, [None, Some(0)], "nothing counts for ada");
     excuse(&mut class, revision, false);
@@ -150,19 +134,13 @@ fn set_override_is_validated_and_audited() {
     assert_eq!(set(&mut class, "ines", request("", "Friday", 0, settings)).unwrap_err(), "NOT_FOUND");
     assert_eq!(set(&mut class, "ines", request("ada", "Monday", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set(&mut class, "ines", request("", "", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
-    let audited = |view: &View<'_>| {
-        audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
-    };
+    let audited = |view: &View<'_>| audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
     let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
     let fields = [entry.subject.as_str(), entry.before.as_str(), entry.after.as_str(), entry.reason.as_str()];
     assert_eq!(fields, ["cs101/hw1 ada", "none", "1 more attempt", "illness"]);
-    let request = v1::ListOverridesRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        ..v1::ListOverridesRequest::default()
-    };
-    assert_eq!(class.world.query("tom", |view| list_overrides(view, &request)).unwrap().overrides.len(), 1);
-    assert_eq!(class.world.query("ada", |view| list_overrides(view, &request)).unwrap_err(), "WRONG_ROLE");
+    let request = v1::ListOverridesRequest { ..on("hw1") };
+    assert_eq!(class.ask("tom", &request).unwrap().overrides.len(), 1);
+    assert_eq!(class.ask("ada", &request).unwrap_err(), "WRONG_ROLE");
 }
 
 /// An override's dates must be in a valid order when combined with the dates inherited from the assignment.
@@ -181,21 +159,15 @@ fn submission_within_extension_is_not_late() {
     let later = OverrideSettings { due: Some(at(class.world.now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
     set(&mut class, "ines", request("ada", "", 0, later)).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
-    let submit = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "my work".into(),
-        ..v1::SubmitRequest::default()
-    };
     for (who, late) in [("ada", false), ("bob", true)] {
-        let done: v1::SubmitResponse = class.world.run(who, Body::Submit(submit.clone())).unwrap();
+        let done = class.by(who).submit("hw1", "my work").unwrap();
         assert_eq!(done.submission.unwrap().late, late, "{who}");
     }
-    let again: TestResult<v1::SubmitResponse> = class.world.run("ada", Body::Submit(submit.clone()));
+    let again = class.by("ada").submit("hw1", "my work");
     assert_eq!(again.unwrap_err(), "NO_ATTEMPTS_LEFT");
     let more = OverrideSettings { extra_attempts: 1, ..later };
     set(&mut class, "ines", request("ada", "", 1, more)).unwrap();
-    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(submit)).unwrap();
+    class.by("ada").submit("hw1", "my work").unwrap();
 }
 
 #[test]
@@ -203,14 +175,13 @@ fn latest_section_due_date_wins() {
     let mut class = class();
     let now_ms = class.world.now_ms;
     let both = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
         user: "ada".into(),
         section: Some("Lecture".into()),
         more_sections: vec!["Lab A".into(), "Lab B".into()],
-        ..v1::UpdateEnrollmentRequest::default()
+        ..cs101()
     };
     assert_eq!(levels::required_level(&Body::UpdateEnrollment(both.clone())), levels::SECTIONS);
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(both)).unwrap();
+    class.send("ines", both).unwrap();
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + HOUR_MS));
     for (section, hours) in [("Lab A", 4), ("Lab B", 3)] {
         let due = OverrideSettings { due: Some(at(now_ms + hours * HOUR_MS)), ..OverrideSettings::default() };

@@ -1,11 +1,8 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::SubmissionType;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::course::home;
-use crate::requests::coursework::{assignments, files};
-use crate::requests::grading::grades;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
+use crate::requests::coursework::files;
 
 /// Creates a class in which `hw1` was due two hours ago and closed one hour ago. Ada has since sent a file. Returns the
 /// class and her late-work request.
@@ -27,24 +24,18 @@ fn decide(
     who: &str,
     request_id: &str,
     accept: bool,
-) -> std::result::Result<v1::DecideExtensionRequestResponse, String> {
+) -> RunResult<v1::DecideExtensionRequestResponse> {
     let request = v1::DecideExtensionRequestRequest {
-        course: "cs101".into(),
         request_id: request_id.into(),
         accept,
         reason: "was ill".into(),
+        ..cs101()
     };
-    class.world.run(who, Body::DecideExtensionRequest(request))
+    class.send(who, request)
 }
 
 fn list(class: &Class, who: &str, pending_only: bool) -> Vec<v1::ExtensionRequest> {
-    let request = v1::ListExtensionRequestsRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        pending_only,
-        ..v1::ListExtensionRequestsRequest::default()
-    };
-    class.world.query(who, |view| list_extension_requests(view, &request)).unwrap().requests
+    class.ask(who, &v1::ListExtensionRequestsRequest { pending_only, ..on("hw1") }).unwrap().requests
 }
 
 #[test]
@@ -71,15 +62,12 @@ fn accepted_request_keeps_original_submission_time() {
 /// Returns whether Ada's late work is shown as pending on her home screen, assignment list and grade list, in that
 /// order.
 fn shown_as_pending(class: &Class) -> [bool; 3] {
-    let course = || "cs101".to_owned();
-    let home = class.world.query("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
-    let request = v1::ListAssignmentsRequest { course: course(), ..v1::ListAssignmentsRequest::default() };
-    let listed = class.world.query("ada", |view| assignments::list_assignments(view, &request)).unwrap();
-    let request = v1::ListMyGradesRequest { course: course(), ..v1::ListMyGradesRequest::default() };
-    let grades = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let home = class.view_of("ada").home().unwrap();
+    let listed = class.view_of("ada").assignments().unwrap();
+    let grades = class.view_of("ada").my_grades().unwrap();
     [
         home.due.iter().any(|item| item.late_work_waits),
-        listed.assignments[0].mine.is_some_and(|mine| mine.late_work_waits),
+        listed[0].mine.is_some_and(|mine| mine.late_work_waits),
         grades.grades[0].late_work_waits,
     ]
 }

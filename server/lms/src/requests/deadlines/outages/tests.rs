@@ -1,10 +1,8 @@
 use lectern_proto::internal::v1::Advance;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{ExtendForOutageRequest, OverrideSettings, PlanOutageExtensionRequest};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::grading::audit;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 
 const HOUR: u32 = 3_600;
 
@@ -18,7 +16,7 @@ fn class() -> (Class, i64) {
     class.assignment("hw2", 10, |it| (it.due_at_ms, it.lock_at_ms) = (at(3), at(3)));
     class.assignment("hw3", 10, |it| it.due_at_ms = at(48));
     class.world.now_ms = noon + 2 * HOUR_MS;
-    class.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms: Some(noon) })).unwrap();
+    class.send("", Advance { leaderless_since_ms: Some(noon) }).unwrap();
     (class, noon)
 }
 
@@ -32,14 +30,8 @@ fn extension(noon: i64, reach_hours: u32, extra_hours: u32) -> Option<OutageExte
     })
 }
 
-fn plan(
-    class: &Class,
-    who: &str,
-    extension: Option<OutageExtension>,
-) -> Result<v1::PlanOutageExtensionResponse, String> {
-    class
-        .world
-        .query(who, |view| plan_outage_extension(view, &PlanOutageExtensionRequest { extension: extension.clone() }))
+fn plan(class: &Class, who: &str, extension: Option<OutageExtension>) -> RunResult<v1::PlanOutageExtensionResponse> {
+    class.ask(who, &PlanOutageExtensionRequest { extension: extension.clone() })
 }
 
 fn extend(
@@ -47,13 +39,9 @@ fn extend(
     who: &str,
     extension: Option<OutageExtension>,
     digest: &str,
-) -> Result<Vec<MovedDates>, String> {
-    let request = ExtendForOutageRequest { extension, digest: digest.into(), reason: "power cut".into() };
-    let response: v1::ExtendForOutageResponse = class.world.run(who, Body::ExtendForOutage(request))?;
-    Ok(response.moved)
+) -> RunResult<Vec<MovedDates>> {
+    Ok(class.send(who, ExtendForOutageRequest { extension, digest: digest.into(), reason: "power cut".into() })?.moved)
 }
-
-type Result<T, E> = std::result::Result<T, E>;
 
 /// Summarizes each change as (assignment, student or section, new due date, new closing date). Dates are in minutes
 /// after noon.
@@ -75,7 +63,7 @@ fn any_user_can_list_outages_newest_first() {
     let (mut class, noon) = class();
     let (started_at_ms, ended_at_ms) = (noon - 9 * HOUR_MS, noon - 8 * HOUR_MS);
     class.put(Table::Outages, key1(started_at_ms), &OutageRecord { started_at_ms, ended_at_ms });
-    let listed = class.world.query("eve", |view| list_outages(view, &v1::ListOutagesRequest::default())).unwrap();
+    let listed = class.ask("eve", &v1::ListOutagesRequest::default()).unwrap();
     let listed: Vec<i64> = listed.outages.iter().map(|outage| (outage.started_at_ms - noon) / HOUR_MS).collect();
     assert_eq!(listed, [0, -9]);
 }
@@ -92,7 +80,7 @@ fn extension_matches_plan_and_is_idempotent() {
     let done = extend(&mut class, "ines", asked.clone(), &planned.digest).unwrap();
     assert_eq!(done, planned.moved);
     let due = class.world.query("ada", |view| {
-        let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
+        let request = v1::GetAssignmentRequest { ..on("hw1") };
         assignments::get_assignment(view, &request)
     });
     assert_eq!(due.unwrap().assignment.unwrap().mine.unwrap().due_at_ms, planned.moved[0].new_due_at_ms);
@@ -101,9 +89,7 @@ fn extension_matches_plan_and_is_idempotent() {
     // A longer extension counts from the original date, so the two extensions don't add up.
     let more = extend(&mut class, "ines", extension(noon, 24, 3), "").unwrap();
     assert_eq!(moved(&more, noon), [assignment_change("hw1", 301, 360), assignment_change("hw2", 360, 360)]);
-    let audit = class.world.query("ines", |view| {
-        audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..Default::default() })
-    });
+    let audit = class.ask("ines", &v1::ListAuditRequest { ..cs101() });
     let actions: Vec<String> = audit.unwrap().entries.into_iter().map(|entry| entry.action).take(3).collect();
     assert_eq!(actions, ["outage.extend", "assignment.dates", "assignment.dates"]);
 }

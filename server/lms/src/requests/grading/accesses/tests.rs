@@ -1,9 +1,7 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
 use crate::access::actor::Actor;
 use crate::access::read_recorder::ReadRecorder;
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101, on};
 use crate::requests::coursework::{attempts, files};
 
 /// Runs a query as user `who` and returns the recorded reads as (reader id, student id) pairs.
@@ -15,15 +13,14 @@ fn recorded_reads(class: &Class, who: &str, query: impl FnOnce(&View<'_>)) -> Ve
     recorder.into_reads().into_iter().map(|seen| (seen.reader_id, seen.student_id)).collect()
 }
 
-fn record_access(class: &mut Class, reader: &str, student: &str, assignment: &str) -> std::result::Result<(), String> {
+fn record_access(class: &mut Class, reader: &str, student: &str, assignment: &str) -> RunResult<()> {
     let access = NotedAccess {
         course_id: class.course_id.clone(),
         assignment_id: assignment.into(),
         student_id: student.into(),
         reader_id: reader.into(),
     };
-    let request = v1::NoteAccessesRequest { accesses: vec![access] };
-    class.world.run::<v1::NoteAccessesResponse>("", Body::NoteAccesses(request)).map(drop)
+    class.send("", v1::NoteAccessesRequest { accesses: vec![access] }).map(drop)
 }
 
 #[test]
@@ -31,19 +28,9 @@ fn reading_of_student_work_by_staff_is_recorded() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.submission_types.push(v1::SubmissionType::Files.into()));
     let submission = class.submit_files("ada", "hw1", &[("essay.txt", b"my work")]).unwrap().submission.unwrap();
-    let one = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        ..Default::default()
-    };
-    let all = v1::ListAttemptsRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        ..Default::default()
-    };
-    let list = v1::ListSubmissionsRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
+    let one = v1::GetSubmissionRequest { user: "ada".into(), ..on("hw1") };
+    let all = v1::ListAttemptsRequest { user: "ada".into(), ..on("hw1") };
+    let list = v1::ListSubmissionsRequest { ..on("hw1") };
     let tom = crate::records::account::existing(&class.world.store, "tom").unwrap().user.unwrap().user_id;
     let expected = vec![(tom, class.ada.clone())];
     assert_eq!(recorded_reads(&class, "tom", |view| drop(attempts::get_submission(view, &one).unwrap())), expected);
@@ -68,8 +55,7 @@ fn reads_in_access_log_are_grouped_by_day() {
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let tom = crate::records::account::existing(&class.world.store, "tom").unwrap().user.unwrap().user_id;
     let list = |class: &Class, who: &str, student: &str| {
-        let request = v1::ListAccessesRequest { course: "cs101".into(), student: student.into(), ..Default::default() };
-        let listed = class.world.query(who, |view| list_accesses(view, &request))?;
+        let listed = class.ask(who, &v1::ListAccessesRequest { student: student.into(), ..cs101() })?;
         let line = |it: v1::Access| (it.student.unwrap().username, it.assignment_slug, it.last_at_ms - it.first_at_ms);
         Ok::<_, String>(listed.accesses.into_iter().map(line).collect::<Vec<_>>())
     };

@@ -1,11 +1,10 @@
-use lectern_proto::internal::v1::{SetReceiptKey, command::Body};
+use lectern_proto::internal::v1::SetReceiptKey;
 use lectern_proto::{
     POINT,
     v1::{ChangeGradesRequest, ChangeGradesResponse, GradeRule, grade_rule::How},
 };
 
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::grading::audit;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::results::gradebook;
 use crate::store::limits;
 use crate::store::refusal::Reason;
@@ -20,13 +19,7 @@ fn class() -> Class {
 }
 
 fn request(assignment: &str, what: What) -> ChangeGradesRequest {
-    ChangeGradesRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        what: Some(what),
-        reason: "why".into(),
-        ..Default::default()
-    }
+    ChangeGradesRequest { what: Some(what), reason: "why".into(), ..on(assignment) }
 }
 
 fn csv(text: &str) -> ChangeGradesRequest {
@@ -37,20 +30,12 @@ fn rule(how: How) -> ChangeGradesRequest {
     request("hw1", What::Rule(GradeRule { how: Some(how), ..GradeRule::default() }))
 }
 
-fn preview(
-    class: &Class,
-    who: &str,
-    request: &ChangeGradesRequest,
-) -> std::result::Result<ChangeGradesResponse, String> {
+fn preview(class: &Class, who: &str, request: &ChangeGradesRequest) -> RunResult<ChangeGradesResponse> {
     class.world.query(who, |view| preview_grades(view, request))
 }
 
-fn change(
-    class: &mut Class,
-    who: &str,
-    request: ChangeGradesRequest,
-) -> std::result::Result<ChangeGradesResponse, String> {
-    class.world.run(who, Body::ChangeGrades(request))
+fn change(class: &mut Class, who: &str, request: ChangeGradesRequest) -> RunResult<ChangeGradesResponse> {
+    class.send(who, request)
 }
 
 /// Previews and applies a change, then asserts that the result and the gradebook match the preview.
@@ -66,35 +51,21 @@ fn change_as_previewed(class: &mut Class, who: &str, request: ChangeGradesReques
 }
 
 fn score(class: &Class, user: &str, assignment: &str) -> Option<i64> {
-    let book = fetch_gradebook(class);
+    let book = class.view_of("ines").gradebook().unwrap();
     let column = book.columns.iter().position(|column| column.slug == assignment).unwrap();
     let row = book.rows.iter().find(|row| row.student.as_ref().unwrap().username == user).unwrap();
     row.cells[column].score
 }
 
-fn fetch_gradebook(class: &Class) -> v1::GetGradebookResponse {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap()
-}
-
-fn grade(
-    class: &mut Class,
-    who: &str,
-    user: &str,
-    points: i64,
-    base_revision: u64,
-) -> std::result::Result<u64, String> {
+fn grade(class: &mut Class, who: &str, user: &str, points: i64, base_revision: u64) -> RunResult<u64> {
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: user.into(),
         score: points * POINT,
         base_revision,
         feedback: "Well done.".into(),
-        ..Default::default()
+        ..on("hw1")
     };
-    let made: v1::SetGradeResponse = class.world.run(who, Body::SetGrade(request))?;
-    Ok(made.grade.unwrap().revision)
+    Ok(class.send(who, request)?.grade.unwrap().revision)
 }
 
 /// Returns the bad rows reported by a preview, formatted as `line subject: message`.
@@ -170,7 +141,15 @@ fn all_bad_rows_are_reported_when_import_fails() {
         assert!(problem.starts_with(expected), "{problem}");
     }
     assert_eq!(change(&mut class, "ines", bad).unwrap_err(), "BAD_ROWS");
-    assert!(fetch_gradebook(&class).rows.iter().all(|row| row.cells.iter().all(|cell| cell.score.is_none())));
+    assert!(
+        class
+            .view_of("ines")
+            .gradebook()
+            .unwrap()
+            .rows
+            .iter()
+            .all(|row| row.cells.iter().all(|cell| cell.score.is_none()))
+    );
 }
 
 #[test]
@@ -210,9 +189,8 @@ fn import_stops_early_at_change_limit() {
     }
     let mut lines = vec![format!("student,{}", slugs.join(","))];
     for at in 0..=MAX_CHANGES / slugs.len() {
-        let (username, course_id) = (format!("s{at}"), class.course_id.clone());
-        let user_id = class.world.person(&username, v1::AccountRights::default());
-        class.world.enroll(&course_id, &user_id, v1::EnrollmentType::Student);
+        let username = format!("s{at}");
+        class.add_student(&username);
         lines.push(format!("{username}{}", ",1".repeat(slugs.len())));
     }
     lines.push("nobody,1".into());
@@ -291,7 +269,7 @@ fn plan_digest_depends_on_secret() {
     let before = preview(&class, "tom", &import).unwrap().plan;
     assert_eq!(preview(&class, "ines", &import).unwrap().plan, before);
     let key = SetReceiptKey { key_id: "k".into(), public_key: vec![1; 32], salt: vec![2; 32], ..Default::default() };
-    class.world.run::<v1::RotateReceiptKeyResponse>("root", Body::SetReceiptKey(key)).unwrap();
+    class.send("root", key).unwrap();
     assert_ne!(preview(&class, "tom", &import).unwrap().plan, before);
 }
 
@@ -301,9 +279,8 @@ fn undo_sorts_skipped_grades_by_anonymous_number() {
     let mut class = class();
     let id = class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     for at in 0..12 {
-        let (who, course_id) = (format!("s{at}"), class.course_id.clone());
-        let user_id = class.world.person(&who, v1::AccountRights::default());
-        class.world.enroll(&course_id, &user_id, v1::EnrollmentType::Student);
+        let who = format!("s{at}");
+        class.add_student(&who);
         class.submit(&who, "blind", "my work", "").unwrap();
     }
     let people = class.world.store.prefix(Table::AnonymousPeople, &key1(&id), None, Order::Ascending, 20).unwrap();
@@ -369,14 +346,12 @@ fn curve_is_audited_and_can_be_undone() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     grade(&mut class, "tom", "bob", 8, 0).unwrap();
-    let before = fetch_gradebook(&class);
+    let before = class.view_of("ines").gradebook().unwrap();
     let scaled = change_as_previewed(&mut class, "ines", rule(How::Highest(10 * POINT)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(5 * POINT), Some(10 * POINT)));
-    let list = v1::ListGradeChangesRequest { course: "cs101".into(), ..Default::default() };
-    let past = class.world.query("tom", |view| list_grade_changes(view, &list)).unwrap().changes.remove(0);
+    let past = class.ask("tom", &v1::ListGradeChangesRequest { ..cs101() }).unwrap().changes.remove(0);
     assert_eq!((&*past.what, past.grades), ("hw1: scaled, the highest is 10", 2));
-    let audit = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-    let trail = class.world.query("ines", |view| audit::list_audit(view, &audit)).unwrap().entries;
+    let trail = class.view_of("ines").audit().unwrap();
     let adjusted: Vec<_> = trail.iter().filter(|entry| entry.action == "grade.adjust").collect();
     assert_eq!(adjusted.len(), 2);
     assert_eq!((&*adjusted[0].before, &*adjusted[0].reason), ("8, hidden, feedback of 10 bytes", "why"));
@@ -391,7 +366,7 @@ fn curve_is_audited_and_can_be_undone() {
     let scores = |book: &v1::GetGradebookResponse| -> Vec<Option<i64>> {
         book.rows.iter().flat_map(|row| row.cells.iter().map(|cell| cell.score)).collect()
     };
-    assert_eq!(scores(&fetch_gradebook(&class)), scores(&before));
+    assert_eq!(scores(&class.view_of("ines").gradebook().unwrap()), scores(&before));
     assert_eq!(change(&mut class, "ines", undo(&scaled.change_id)).unwrap_err(), "WRONG_STATE");
     change_as_previewed(&mut class, "ines", undo(&undone.change_id));
     assert_eq!(score(&class, "ada", "hw1"), Some(5 * POINT), "done again");
@@ -405,8 +380,7 @@ fn actual_mean_of_curve_is_shown_in_history() {
     let scaled = GradeRule { how: Some(How::Mean(8 * POINT)), within_possible: true, ..GradeRule::default() };
     change_as_previewed(&mut class, "ines", request("hw1", What::Rule(scaled)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(4 * POINT), Some(10 * POINT)));
-    let list = v1::ListGradeChangesRequest { course: "cs101".into(), ..Default::default() };
-    let past = class.world.query("tom", |view| list_grade_changes(view, &list)).unwrap().changes.remove(0);
+    let past = class.ask("tom", &v1::ListGradeChangesRequest { ..cs101() }).unwrap().changes.remove(0);
     assert_eq!(past.what, "hw1: scaled, the mean is 7");
 }
 
@@ -518,16 +492,9 @@ fn skipped_grades(previewed: &ChangeGradesResponse) -> Vec<String> {
 
 /// Acting as Tom, grades a team's `lab` submission. The grade applies to all members who have no individual grade.
 fn grade_team(class: &mut Class, user: &str, points: i64, base_revision: u64) {
-    let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "lab".into(),
-        user: user.into(),
-        score: points * POINT,
-        attempt: 1,
-        base_revision,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
+    let request =
+        v1::SetGradeRequest { user: user.into(), score: points * POINT, attempt: 1, base_revision, ..on("lab") };
+    class.send("tom", request).unwrap();
 }
 
 /// The preview lists the teammates that the file leaves out.

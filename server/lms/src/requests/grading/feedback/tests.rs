@@ -1,12 +1,11 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{
     POINT,
-    v1::{GetSubmissionRequest, GiveFeedbackRequest, GiveFeedbackResponse, StudentFeedback},
+    v1::{GiveFeedbackRequest, GiveFeedbackResponse, StudentFeedback},
 };
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::fixture_files::declare;
-use crate::requests::coursework::{attempts, files};
+use crate::requests::coursework::files;
 
 use super::*;
 
@@ -15,24 +14,11 @@ fn row(user: &str, score: i64) -> StudentFeedback {
 }
 
 fn feedback_request(students: Vec<StudentFeedback>) -> GiveFeedbackRequest {
-    GiveFeedbackRequest { course: "cs101".into(), assignment: "hw1".into(), students, reason: String::new() }
+    GiveFeedbackRequest { students, ..on("hw1") }
 }
 
-fn preview(
-    class: &Class,
-    who: &str,
-    request: &GiveFeedbackRequest,
-) -> std::result::Result<GiveFeedbackResponse, String> {
-    let request = v1::PreviewFeedbackRequest { feedback: Some(request.clone()) };
-    class.world.query(who, |view| preview_feedback(view, &request))
-}
-
-fn save(
-    class: &mut Class,
-    who: &str,
-    request: GiveFeedbackRequest,
-) -> std::result::Result<GiveFeedbackResponse, String> {
-    class.world.run(who, Body::GiveFeedback(request))
+fn preview(class: &Class, who: &str, request: &GiveFeedbackRequest) -> RunResult<GiveFeedbackResponse> {
+    class.ask(who, &v1::PreviewFeedbackRequest { feedback: Some(request.clone()) })
 }
 
 fn without_ids(mut response: GiveFeedbackResponse) -> GiveFeedbackResponse {
@@ -60,11 +46,11 @@ fn preview_matches_saved_result() {
     assert!(class.world.store.prefix(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap().is_empty());
 
     request.students[0].upload_id = class.upload("tom", &files);
-    let saved = save(&mut class, "tom", request.clone()).unwrap();
+    let saved = class.send("tom", request.clone()).unwrap();
     assert_eq!(without_ids(saved), previewed);
     assert!(previewed.changes.iter().all(|change| change.changed && change.before.is_none()));
 
-    let again = save(&mut class, "tom", request).unwrap();
+    let again = class.send("tom", request).unwrap();
     assert!(again.changes.iter().all(|change| !change.changed), "repeating the request changes nothing: {again:?}");
 }
 
@@ -76,7 +62,7 @@ fn file_mode_need_not_match_upload() {
     let mut ada = StudentFeedback { attempt: 1, replace_files: true, ..row("ada", 9) };
     ada.files = vec![FileDeclaration { executable: true, ..declare(files[0].0, files[0].1) }];
     ada.upload_id = class.upload("tom", &files);
-    assert!(save(&mut class, "tom", feedback_request(vec![ada])).unwrap().changes[0].changed);
+    assert!(class.send("tom", feedback_request(vec![ada])).unwrap().changes[0].changed);
 }
 
 #[test]
@@ -84,7 +70,7 @@ fn request_with_bad_row_is_rejected_entirely() {
     let mut class = class();
     let request = feedback_request(vec![row("bob", 5), row("ada", 5), row("nobody", 5), row("bob", 6), row("tom", 1)]);
     assert_eq!(preview(&class, "tom", &request).unwrap_err(), "BAD_ROWS");
-    assert_eq!(save(&mut class, "tom", request).unwrap_err(), "BAD_ROWS");
+    assert_eq!(class.send("tom", request).unwrap_err(), "BAD_ROWS");
     let bob: Option<GradeRecord> = {
         let grades = class.world.store.records(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap();
         grades.into_iter().map(|(_, grade)| grade).next()
@@ -93,26 +79,22 @@ fn request_with_bad_row_is_rejected_entirely() {
     let without_score =
         StudentFeedback { user: "bob".into(), feedback: Some("Fine.".into()), ..StudentFeedback::default() };
     assert_eq!(
-        save(&mut class, "tom", feedback_request(vec![without_score])).unwrap_err(),
+        class.send("tom", feedback_request(vec![without_score])).unwrap_err(),
         "BAD_ROWS",
         "a first grade needs a score"
     );
-    assert_eq!(save(&mut class, "ada", feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.send("ada", feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
     assert_eq!(preview(&class, "ada", &feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
 fn rejects_stale_grade_revision() {
     let mut class = class();
-    save(&mut class, "tom", feedback_request(vec![row("bob", 5)])).unwrap();
-    assert_eq!(save(&mut class, "ines", feedback_request(vec![row("bob", 6)])).unwrap_err(), "BAD_ROWS");
+    class.send("tom", feedback_request(vec![row("bob", 5)])).unwrap();
+    assert_eq!(class.send("ines", feedback_request(vec![row("bob", 6)])).unwrap_err(), "BAD_ROWS");
     let up_to_date = StudentFeedback { base_revision: 1, ..row("bob", 6) };
     assert_eq!(
-        save(&mut class, "ines", feedback_request(vec![up_to_date])).unwrap().changes[0]
-            .after
-            .as_ref()
-            .unwrap()
-            .revision,
+        class.send("ines", feedback_request(vec![up_to_date])).unwrap().changes[0].after.as_ref().unwrap().revision,
         2
     );
 }
@@ -129,7 +111,7 @@ fn late_waiver_applies_to_one_attempt() {
     class.change_grades("hw1", v1::change_grades_request::What::Csv(b"student,score\nada,7\n".to_vec()));
     class.submit("ada", "hw1", "second", "").unwrap();
     let second = StudentFeedback { attempt: 2, base_revision: 1, ..row("ada", 9) };
-    let saved = save(&mut class, "tom", feedback_request(vec![second])).unwrap();
+    let saved = class.send("tom", feedback_request(vec![second])).unwrap();
     let grade = saved.changes[0].after.clone().unwrap();
     assert_eq!((grade.points_deducted, grade.late_waived), (POINT, false));
 }
@@ -142,27 +124,18 @@ fn student_can_open_files_after_posting() {
     let upload_id = class.upload("tom", &files);
     let declared = vec![declare(files[0].0, files[0].1)];
     let given = StudentFeedback { attempt: 1, replace_files: true, files: declared, upload_id, ..row("ada", 9) };
-    let saved = save(&mut class, "tom", feedback_request(vec![given])).unwrap();
+    let saved = class.send("tom", feedback_request(vec![given])).unwrap();
     let file_id = saved.changes[0].after.as_ref().unwrap().feedback_files[0].file_id.clone();
     let open = |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &file_id)).is_ok();
     let may_open = |class: &Class| ["ada", "bob", "eve", "tom"].map(|who| open(class, who));
     assert_eq!(may_open(&class), [false, false, false, true]);
-    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    class.by("ines").post_grades("hw1").unwrap();
     assert_eq!(may_open(&class), [true, false, false, true]);
 
-    let change = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 8 * POINT,
-        attempt: 1,
-        base_revision: 1,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(change)).unwrap();
-    let request = GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let seen = class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap();
+    let change =
+        v1::SetGradeRequest { user: "ada".into(), score: 8 * POINT, attempt: 1, base_revision: 1, ..on("hw1") };
+    class.send("tom", change).unwrap();
+    let seen = class.view_of("ada").my_submission("hw1").unwrap();
     let grade = seen.submission.unwrap().grade.unwrap();
     assert_eq!(
         (grade.score, &*grade.feedback_files[0].name),
@@ -171,7 +144,7 @@ fn student_can_open_files_after_posting() {
     );
 
     let without_files = StudentFeedback { attempt: 1, base_revision: 2, replace_files: true, ..row("ada", 8) };
-    let saved = save(&mut class, "tom", feedback_request(vec![without_files])).unwrap();
+    let saved = class.send("tom", feedback_request(vec![without_files])).unwrap();
     assert!(saved.changes[0].changed && saved.changes[0].after.as_ref().unwrap().feedback_files.is_empty());
     assert_eq!(may_open(&class), [false; 4]);
 }

@@ -5,43 +5,33 @@ use lectern_proto::{
 };
 
 use crate::access::context::Audience;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::assignment_counts;
 use crate::records::grade::visible_grade;
-use crate::requests::coursework::attempts;
 use crate::store::keys::key2;
 use crate::store::tables::Table;
 use crate::store::{Order, StoreExt, limits, lookup};
 
 use super::*;
 
-fn set(class: &mut Class, who: &str, request: v1::SetGradeRequest) -> std::result::Result<Grade, String> {
-    let response: v1::SetGradeResponse = class.world.run(who, Body::SetGrade(request))?;
-    Ok(response.grade.unwrap())
+fn set(class: &mut Class, who: &str, request: v1::SetGradeRequest) -> RunResult<Grade> {
+    Ok(class.send(who, request)?.grade.unwrap())
 }
 
 fn grade_request(user: &str, score: i64, base_revision: u64) -> v1::SetGradeRequest {
     v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: user.into(),
         score: score * POINT,
         feedback: "Well argued.".into(),
         base_revision,
         reason: "first reading".into(),
-        ..v1::SetGradeRequest::default()
+        ..on("hw1")
     }
 }
 
-fn post(class: &mut Class, who: &str, users: &[&str], hide: bool) -> std::result::Result<u32, String> {
-    let users = users.iter().map(ToString::to_string).collect();
-    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), users, hide };
-    class.world.run::<v1::PostGradesResponse>(who, Body::PostGrades(request)).map(|response| response.changed)
-}
-
-fn my_grades(class: &Class, who: &str) -> std::result::Result<v1::ListMyGradesResponse, String> {
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    class.world.query(who, |view| list_my_grades(view, &request))
+fn post(class: &mut Class, who: &str, users: &[&str], hide: bool) -> RunResult<u32> {
+    let request = v1::PostGradesRequest { users: users.iter().map(ToString::to_string).collect(), hide, ..on("hw1") };
+    class.send(who, request).map(|response| response.changed)
 }
 
 fn seen_by(class: &Class, who: &str, student_id: &str) -> Option<Grade> {
@@ -76,7 +66,7 @@ fn student_sees_grade_only_while_posted() {
     );
     assert_eq!(seen_by(&class, "ada", &ada), None);
     assert_eq!(seen_by(&class, "ines", &ada), Some(grade));
-    let mine = my_grades(&class, "ada").unwrap();
+    let mine = class.view_of("ada").my_grades().unwrap();
     assert_eq!((mine.current_score, mine.current_possible), (0, 0));
     assert_eq!((&mine.grades[0].grade, mine.grades[0].state()), (&None, WorkflowState::Submitted));
     assert!(mine.grades[0].late && !mine.grades[0].missing);
@@ -88,13 +78,13 @@ fn student_sees_grade_only_while_posted() {
     assert_eq!(seen_by(&class, "ada", &ada).unwrap().feedback, "Well argued.");
     assert_eq!(seen_by(&class, "bob", &ada), None, "other students can't see the grade");
     assert_eq!(seen_by(&class, "bob", &bob), None);
-    let mine = my_grades(&class, "ada").unwrap();
+    let mine = class.view_of("ada").my_grades().unwrap();
     assert_eq!((mine.current_score, mine.current_possible), (9 * POINT, 10 * POINT));
     assert_eq!(mine.grades[0].state(), WorkflowState::Graded);
 
     assert_eq!(post(&mut class, "ines", &["ada"], true), Ok(1));
     assert_eq!(seen_by(&class, "ada", &ada), None);
-    assert_eq!(my_grades(&class, "ada").unwrap().current_possible, 0);
+    assert_eq!(class.view_of("ada").my_grades().unwrap().current_possible, 0);
 }
 
 #[test]
@@ -202,8 +192,8 @@ fn only_staff_grade_and_only_instructors_post() {
     for (who, refused) in [("ada", "WRONG_ROLE"), ("tom", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(post(&mut class, who, &[], false), Err(refused.into()), "{who}");
     }
-    assert_eq!(my_grades(&class, "tom").unwrap_err(), "WRONG_ROLE");
-    assert_eq!(my_grades(&class, "eve").unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("tom").my_grades().unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.view_of("eve").my_grades().unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
@@ -274,13 +264,11 @@ fn my_grades_are_paged() {
     set(&mut class, "tom", grade_request("ada", 9, 0)).unwrap();
     post(&mut class, "ines", &[], false).unwrap();
     class.world.now_ms += HOUR_MS + 60_000;
-    assert!(!my_grades(&class, "ada").unwrap().grades[1].missing, "within the grace period");
+    assert!(!class.view_of("ada").my_grades().unwrap().grades[1].missing, "within the grace period");
     class.world.now_ms += 1;
     let (mut token, mut listed) = (String::new(), Vec::new());
     loop {
-        let request =
-            v1::ListMyGradesRequest { course: "cs101".into(), page_size: 2, page_token: token, ..Default::default() };
-        let page = class.world.query("ada", |view| list_my_grades(view, &request)).unwrap();
+        let page = class.ask("ada", &v1::ListMyGradesRequest { page_size: 2, page_token: token, ..cs101() }).unwrap();
         assert_eq!((page.current_score, page.current_possible), (9 * POINT, 10 * POINT));
         listed.extend(page.grades.into_iter().map(|grade| (grade.assignment_slug, grade.missing)));
         token = page.next_page_token;
@@ -318,9 +306,9 @@ fn work_is_not_missing_right_after_outage() {
     let outage = OutageRecord { started_at_ms: due_at_ms - 1, ended_at_ms: due_at_ms + HOUR_MS };
     class.put(Table::Outages, key1(outage.started_at_ms), &outage);
     class.world.now_ms = outage.ended_at_ms + 1;
-    assert!(!my_grades(&class, "ada").unwrap().grades[0].missing);
+    assert!(!class.view_of("ada").my_grades().unwrap().grades[0].missing);
     class.world.now_ms += HOUR_MS;
-    assert!(my_grades(&class, "ada").unwrap().grades[0].missing);
+    assert!(class.view_of("ada").my_grades().unwrap().grades[0].missing);
 }
 
 /// An invited student has never signed in, but is listed, counted and graded like any other student.
@@ -339,19 +327,12 @@ fn invited_student_can_be_graded() {
     assert_eq!(set(&mut class, "tom", grade_request("new", 5, 0)).unwrap().attempt, 0, "submitted on paper");
     assert_eq!(set(&mut class, "tom", grade_request("old", 5, 0)).unwrap_err(), "NOT_FOUND");
     assert_eq!(post(&mut class, "ines", &["new"], false), Ok(1));
-    let list = v1::ListSubmissionsRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        ..v1::ListSubmissionsRequest::default()
-    };
-    let listed = class.world.query("tom", |view| attempts::list_submissions(view, &list)).unwrap().submissions;
+    let listed = class.view_of("tom").submissions("hw1").unwrap();
     let grade_in_list = |row: &v1::SubmissionSummary| row.grade.as_ref().map(|grade| grade.score);
     let who = |row: &v1::SubmissionSummary| row.submitter.clone().unwrap_or_default().username;
     assert_eq!(listed.iter().map(who).collect::<Vec<_>>(), ["ada", "bob", "new"]);
     assert_eq!(grade_in_list(&listed[2]), Some(5 * POINT));
-    let book = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let rows =
-        class.world.query("tom", |view| crate::requests::results::gradebook::get_gradebook(view, &book)).unwrap().rows;
+    let rows = class.view_of("tom").gradebook().unwrap().rows;
     assert_eq!(rows.len(), listed.len(), "the gradebook has the same students");
     assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().graded, 1);
 }

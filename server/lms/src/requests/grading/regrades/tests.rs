@@ -3,9 +3,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::RegradeState;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::course::home;
-use crate::requests::grading::regrades::queries::list_regrades;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 
 /// Returns a class in which tom has given ada and bob 7 points each for hw1. The grades are posted.
 fn class() -> Class {
@@ -20,35 +18,26 @@ fn class() -> Class {
 
 fn set_grade(class: &mut Class, who: &str, user: &str, points: i64, base_revision: u64) {
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: user.into(),
         score: points * POINT,
         feedback: "See line 3.".into(),
         base_revision,
-        ..Default::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetGradeResponse>(who, Body::SetGrade(request)).unwrap();
+    class.send(who, request).unwrap();
 }
 
 fn post(class: &mut Class, hide: bool) {
+    class.send("ines", v1::PostGradesRequest { hide, ..on("hw1") }).unwrap();
+}
+
+fn ask_for_regrade(class: &mut Class, who: &str, criterion: &str) -> RunResult<v1::Thread> {
     let request =
-        v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), hide, ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+        v1::RequestRegradeRequest { criterion: criterion.into(), body: "Line 3 is right.".into(), ..on("hw1") };
+    Ok(class.send(who, request)?.thread.unwrap())
 }
 
-fn ask_for_regrade(class: &mut Class, who: &str, criterion: &str) -> std::result::Result<v1::Thread, String> {
-    let request = v1::RequestRegradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        criterion: criterion.into(),
-        body: "Line 3 is right.".into(),
-    };
-    let response: v1::RequestRegradeResponse = class.world.run(who, Body::RequestRegrade(request))?;
-    Ok(response.thread.unwrap())
-}
-
-fn decide(class: &mut Class, who: &str, score: Option<i64>) -> std::result::Result<v1::Regrade, String> {
+fn decide(class: &mut Class, who: &str, score: Option<i64>) -> RunResult<v1::Regrade> {
     decide_with(class, who, score.is_some(), score, 1)
 }
 
@@ -58,32 +47,28 @@ fn decide_with(
     grant: bool,
     score: Option<i64>,
     grade_revision: u64,
-) -> std::result::Result<v1::Regrade, String> {
+) -> RunResult<v1::Regrade> {
     let request = v1::DecideRegradeRequest {
-        course: "cs101".into(),
         number: 1,
         grant,
         body: "I looked again.".into(),
         score: score.map(|score| score * POINT),
         grade_revision,
-        entered_score: None,
+        ..cs101()
     };
-    let response: v1::DecideRegradeResponse = class.world.run(who, Body::DecideRegrade(request))?;
-    Ok(response.thread.unwrap().regrade.unwrap())
+    Ok(class.send(who, request)?.thread.unwrap().regrade.unwrap())
 }
 
-fn route(class: &mut Class, who: &str, to: &str) -> std::result::Result<v1::Regrade, String> {
-    let request = v1::RouteRegradeRequest { course: "cs101".into(), number: 1, user: to.into() };
-    let response: v1::RouteRegradeResponse = class.world.run(who, Body::RouteRegrade(request))?;
+fn route(class: &mut Class, who: &str, to: &str) -> RunResult<v1::Regrade> {
+    let response = class.send(who, v1::RouteRegradeRequest { number: 1, user: to.into(), ..cs101() })?;
     Ok(response.thread.unwrap().regrade.unwrap())
 }
 
 /// Returns how many open requests the user sees, and how many of those are assigned to the user. Asserts that the home
 /// screen and the list of requests show the same counts.
 fn open_counts(class: &Class, who: &str) -> (u32, u32) {
-    let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
-    let list = v1::ListRegradesRequest { course: "cs101".into(), mine: true, ..Default::default() };
-    let listed = class.world.query(who, |view| list_regrades(view, &list)).unwrap();
+    let home = class.view_of(who).home().unwrap();
+    let listed = class.ask(who, &v1::ListRegradesRequest { mine: true, ..cs101() }).unwrap();
     let course = &home.courses[0];
     assert_eq!((listed.open, listed.mine), (course.open_regrades, course.my_regrades));
     assert_eq!(listed.regrades.len(), listed.mine as usize);
@@ -92,13 +77,12 @@ fn open_counts(class: &Class, who: &str) -> (u32, u32) {
 
 /// Returns the user's number of unread thread messages. Grade notifications don't count.
 fn unread(class: &Class, who: &str) -> u32 {
-    let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of(who).home().unwrap();
     home.unread.iter().filter(|item| item.thread_number > 0).map(|item| item.count).sum()
 }
 
 fn regrade_seen_by(class: &Class, who: &str) -> v1::Regrade {
-    let get = v1::GetThreadRequest { course: "cs101".into(), number: 1, ..Default::default() };
-    class.world.query(who, |view| threads::get_thread(view, &get)).unwrap().thread.unwrap().regrade.unwrap()
+    class.view_of(who).thread(1).unwrap().thread.unwrap().regrade.unwrap()
 }
 
 #[test]
@@ -128,15 +112,14 @@ fn every_reply_and_decision_causes_a_notification() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((unread(&class, "ada"), unread(&class, "tom"), unread(&class, "ines")), (0, 1, 1));
-    let reply =
-        |body: &str| Body::ReplyThread(v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: body.into() });
-    class.world.run::<v1::ReplyThreadResponse>("tom", reply("Which line?")).unwrap();
+    let reply = |body: &str| v1::ReplyThreadRequest { number: 1, body: body.into(), ..cs101() };
+    class.send("tom", reply("Which line?")).unwrap();
     assert_eq!(unread(&class, "ada"), 1);
-    class.world.run::<v1::ReplyThreadResponse>("ada", reply("The third.")).unwrap();
+    class.send("ada", reply("The third.")).unwrap();
     assert_eq!(unread(&class, "tom"), 1);
     decide(&mut class, "tom", None).unwrap();
     assert_eq!(unread(&class, "ada"), 1, "ada is notified of the decision");
-    class.world.run::<v1::ReplyThreadResponse>("ada", reply("Thank you.")).unwrap();
+    class.send("ada", reply("Thank you.")).unwrap();
     assert_eq!(unread(&class, "tom"), 1, "replies still notify after the decision");
     assert_eq!(regrade_seen_by(&class, "ada").outcome(), RegradeOutcome::Denied, "which stands");
 }
@@ -148,13 +131,7 @@ fn instructors_get_request_when_grader_leaves() {
     assert_eq!(decide(&mut class, "tom", None).map(|it| it.outcome()), Ok(RegradeOutcome::Denied));
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!(open_counts(&class, "ines"), (1, 0));
-    let leave = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: "tom".into(),
-        state: Some(EnrollmentState::Inactive.into()),
-        ..Default::default()
-    };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
+    class.by("ines").set_enrollment_state("tom", EnrollmentState::Inactive).unwrap();
     assert_eq!(open_counts(&class, "ines"), (1, 1));
 }
 
@@ -164,13 +141,7 @@ fn request_is_assigned_to_original_grader_after_curve() {
     class.curve("hw1", 1);
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 1), (1, 0)));
-    let stale = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        base_revision: 1,
-        ..Default::default()
-    };
+    let stale = v1::SetGradeRequest { user: "ada".into(), base_revision: 1, ..on("hw1") };
     let refused = class.world.expect_refusal("tom", Body::SetGrade(stale)).message;
     assert!(refused.contains("(ines) has graded this"), "the error names the last grader: {refused}");
 }
@@ -246,15 +217,7 @@ fn granted_score_gets_no_second_late_deduction() {
         class.set_policy(v1::GradingPolicy { late: Some(late), ..Default::default() }).unwrap();
         class.world.now_ms += (24 * days + 1) * HOUR_MS;
         class.submit("ada", "hw1", "late", "").unwrap();
-        let grade = v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            user: "ada".into(),
-            score: 9 * POINT,
-            attempt: 1,
-            ..Default::default()
-        };
-        class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+        class.by("tom").grade_attempt("hw1", "ada", 1, 9).unwrap();
         post(&mut class, false);
         ask_for_regrade(&mut class, "ada", "").unwrap();
         let granted = decide(&mut class, "tom", Some(before + 1)).unwrap();
@@ -268,17 +231,12 @@ fn granted_score_gets_no_second_late_deduction() {
 fn student_can_withdraw_own_request() {
     let mut class = class();
     ask_for_regrade(&mut class, "ada", "").unwrap();
-    let list = v1::ListRegradesRequest { course: "cs101".into(), ..Default::default() };
-    let listed = |class: &Class, who: &str| class.world.query(who, |view| list_regrades(view, &list)).unwrap();
+    let list = v1::ListRegradesRequest { ..cs101() };
+    let listed = |class: &Class, who: &str| class.ask(who, &list).unwrap();
     assert_eq!(listed(&class, "ada").regrades.len(), 1);
     assert_eq!(listed(&class, "bob"), v1::ListRegradesResponse::default());
-    let resolve = |state: ThreadState| {
-        let state = state.into();
-        Body::SetThreadState(v1::SetThreadStateRequest { course: "cs101".into(), number: 1, state })
-    };
-    let set = |class: &mut Class, who: &str, state| {
-        class.world.run::<v1::SetThreadStateResponse>(who, resolve(state)).map(|_| ())
-    };
+    let resolve = |state: ThreadState| v1::SetThreadStateRequest { number: 1, state: state.into(), ..cs101() };
+    let set = |class: &mut Class, who: &str, state| class.send(who, resolve(state)).map(|_| ());
     assert_eq!(
         set(&mut class, "tom", ThreadState::Resolved).unwrap_err(),
         "WRONG_ROLE",
@@ -304,20 +262,10 @@ fn scores_in_request_are_hidden_when_grade_is_hidden() {
 /// Returns a class in which ada and bob submitted as a team and got 7 points from tom. Carl isn't on the team.
 fn class_with_team() -> Class {
     let mut class = Class::new();
-    let carl = class.world.person("carl", v1::AccountRights::default());
-    let course_id = class.course_id.clone();
-    class.world.enroll(&course_id, &carl, EnrollmentType::Student);
+    class.add_student("carl");
     class.team_up();
     class.submit_as_team("hw1");
-    let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 7 * POINT,
-        attempt: 1,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    class.by("tom").grade_attempt("hw1", "ada", 1, 7).unwrap();
     class
 }
 
@@ -332,13 +280,11 @@ fn regrade_applies_to_whole_team() {
     let asked = ask_for_regrade(&mut class, "bob", "").unwrap().regrade.unwrap();
     assert_eq!(asked.team.into_iter().map(|person| person.username).collect::<Vec<_>>(), ["ada"]);
     assert_eq!((unread(&class, "ada"), unread(&class, "carl")), (1, 0), "only the teammate is notified");
-    let get = v1::GetThreadRequest { course: "cs101".into(), number: 1, ..Default::default() };
-    assert_eq!(class.world.query("carl", |view| threads::get_thread(view, &get)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("carl").thread(1).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask_for_regrade(&mut class, "ada", "").unwrap_err(), "WRONG_STATE", "her team has asked already");
-    let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "Line 4, too.".into() };
-    class.world.run::<v1::ReplyThreadResponse>("ada", Body::ReplyThread(reply)).unwrap();
-    let withdraw = v1::SetThreadStateRequest { course: "cs101".into(), number: 1, state: ThreadState::Resolved.into() };
-    let withdrawn = class.world.run::<v1::SetThreadStateResponse>("ada", Body::SetThreadState(withdraw));
+    class.by("ada").reply(1, "Line 4, too.").unwrap();
+    let withdraw = v1::SetThreadStateRequest { number: 1, state: ThreadState::Resolved.into(), ..cs101() };
+    let withdrawn = class.send("ada", withdraw);
     assert_eq!(withdrawn.unwrap_err(), "WRONG_ROLE", "only the requester can withdraw");
     decide(&mut class, "tom", Some(9)).unwrap();
     for (who, user_id) in [("ada", class.ada.clone()), ("bob", class.bob.clone())] {
@@ -355,12 +301,11 @@ fn assignee_must_see_whole_team() {
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 1), (1, 0)));
     class.move_to("ada", "A");
     let limited = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
         user: "tom".into(),
         only_sections: Some(v1::SectionLimit { sections: vec!["A".into()] }),
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(limited)).unwrap();
+    class.send("ines", limited).unwrap();
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 0), (1, 1)));
     assert_eq!(decide(&mut class, "tom", Some(9)).unwrap_err(), "WRONG_ROLE", "bob would keep his 7 points");
     assert_eq!(route(&mut class, "ines", "tom").unwrap_err(), "NOT_FOUND");
@@ -372,16 +317,14 @@ fn assignee_must_see_whole_team() {
 fn individual_grade_is_regraded_without_team() {
     let mut class = class_with_team();
     let own = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "bob".into(),
         score: 5 * POINT,
         attempt: 1,
         base_revision: 1,
         only_this_student: true,
-        ..Default::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(own)).unwrap();
+    class.send("tom", own).unwrap();
     assert_eq!(ask_for_regrade(&mut class, "bob", "").unwrap().regrade.unwrap().team, []);
     assert_eq!(unread(&class, "ada"), 0);
     decide_with(&mut class, "tom", true, Some(6), 2).unwrap();

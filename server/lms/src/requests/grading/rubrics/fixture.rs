@@ -5,14 +5,11 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AuditRecord, GradeRecord};
 use lectern_proto::v1::{self, Criterion, MarkChange, RatingLevel, Scoring};
 
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, on};
 use crate::rules::audit;
 use crate::store::keys::{key1, key2};
 use crate::store::tables::Table;
 use crate::store::{Order, StoreExt};
-
-/// The result of a request. The error is the refusal's reason.
-pub(crate) type TestResult<T> = Result<T, String>;
 
 /// A class in which ada and bob have submitted hw1, which has a rubric.
 pub(crate) struct RubricFixture {
@@ -71,31 +68,17 @@ impl RubricFixture {
         who: &str,
         criteria: Vec<Criterion>,
         base_revision: u64,
-    ) -> TestResult<v1::SetRubricResponse> {
-        let request = v1::SetRubricRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            criteria,
-            base_revision,
-            reason: "as we agreed".into(),
-            lower: false,
-        };
-        self.class.world.run(who, Body::SetRubric(request))
+    ) -> RunResult<v1::SetRubricResponse> {
+        let request = v1::SetRubricRequest { criteria, base_revision, reason: "as we agreed".into(), ..on("hw1") };
+        self.class.send(who, request)
     }
 
     pub(crate) fn request(user: &str, marks: &[MarkChange]) -> v1::SetMarksRequest {
-        v1::SetMarksRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            user: user.into(),
-            attempt: 1,
-            marks: marks.to_vec(),
-            ..v1::SetMarksRequest::default()
-        }
+        v1::SetMarksRequest { user: user.into(), attempt: 1, marks: marks.to_vec(), ..on("hw1") }
     }
 
-    pub(crate) fn mark(&mut self, who: &str, user: &str, marks: &[MarkChange]) -> TestResult<v1::SetMarksResponse> {
-        self.class.world.run(who, Body::SetMarks(Self::request(user, marks)))
+    pub(crate) fn mark(&mut self, who: &str, user: &str, marks: &[MarkChange]) -> RunResult<v1::SetMarksResponse> {
+        self.class.send(who, Self::request(user, marks))
     }
 
     /// Runs a command that must be refused, and returns the refusal's message.

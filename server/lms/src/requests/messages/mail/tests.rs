@@ -1,21 +1,14 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::DoneMailMark;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{OverrideSettings, ThreadVisibility};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-
-type RunResult<T> = std::result::Result<T, String>;
-
-fn note(class: &mut Class, note: NoteMail) {
-    class.world.run::<()>("", Body::NoteMail(note)).unwrap();
-}
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 
 /// Creates a class on a cluster that has started sending mail.
 fn class() -> Class {
     let mut class = Class::new();
-    note(&mut class, NoteMail { begins: true, ..NoteMail::default() });
+    class.send("", NoteMail { begins: true, ..NoteMail::default() }).unwrap();
     class
 }
 
@@ -56,19 +49,17 @@ fn send(class: &mut Class) {
         last_index,
     });
     let done = done.collect();
-    note(class, NoteMail { begins: false, sent, done });
+    class.send("", NoteMail { begins: false, sent, done }).unwrap();
 }
 
 fn grade(class: &mut Class, user: &str, base_revision: u64) {
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: user.into(),
         score: (8 - i64::from(base_revision > 0)) * POINT,
         base_revision,
-        ..Default::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
+    class.send("ines", request).unwrap();
 }
 
 fn expected_email(user: &str, kind: MailKind, slug_or_number: &str) -> (String, MailKind, String) {
@@ -86,7 +77,7 @@ fn grade_email_is_sent_once() {
     grade(&mut class, "bob", 0);
     let MailTask { course_id, subject, last_index } = before;
     let done = vec![DoneMailMark { course_id, subject, last_index }];
-    note(&mut class, NoteMail { done, ..NoteMail::default() });
+    class.send("", NoteMail { done, ..NoteMail::default() }).unwrap();
     assert_eq!(pending_emails(&class).len(), 2, "a newer grade keeps the mail task pending");
     send(&mut class);
     assert_eq!((pending_emails(&class), class.world.store.len(Table::MailMarks)), (vec![], 0));
@@ -102,17 +93,11 @@ fn grade_email_waits_for_posting() {
     class.assignment("hw1", 10, |it| it.due_at_ms = None);
     grade(&mut class, "ada", 0);
     let post = |class: &mut Class, user: &str| {
-        let request = v1::PostGradesRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            users: vec![user.into()],
-            hide: false,
-        };
-        class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+        class.send("ines", v1::PostGradesRequest { users: vec![user.into()], hide: false, ..on("hw1") }).unwrap();
     };
     post(&mut class, "ada");
     class.world.now_ms += 1;
-    note(&mut class, NoteMail { begins: true, ..NoteMail::default() });
+    class.send("", NoteMail { begins: true, ..NoteMail::default() }).unwrap();
     grade(&mut class, "bob", 0);
     assert_eq!(pending_emails(&class), []);
     post(&mut class, "bob");
@@ -122,18 +107,10 @@ fn grade_email_waits_for_posting() {
 #[test]
 fn unread_staff_answer_causes_email() {
     let mut class = class();
-    let ask = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: "Why?".into(),
-        body: "I do not see it.".into(),
-        visibility: ThreadVisibility::Course.into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::CreateThreadResponse>("ada", Body::CreateThread(ask)).unwrap();
+    class.by("ada").create_thread("Why?", "I do not see it.", ThreadVisibility::Course).unwrap();
     let reply = |class: &mut Class, who: &str| {
         class.world.now_ms += 1;
-        let request = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "Look again.".into() };
-        class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
+        class.by(who).reply(1, "Look again.").unwrap();
     };
     send(&mut class);
     reply(&mut class, "bob");
@@ -143,8 +120,7 @@ fn unread_staff_answer_causes_email() {
     send(&mut class);
     reply(&mut class, "ines");
     assert_eq!(pending_emails(&class).len(), 1);
-    let read = v1::MarkReadRequest { course: "cs101".into(), thread_number: 1, ..Default::default() };
-    class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(read)).unwrap();
+    class.by("ada").mark_thread_read(1).unwrap();
     assert_eq!(pending_emails(&class), []);
 }
 
@@ -152,15 +128,10 @@ fn unread_staff_answer_causes_email() {
 #[test]
 fn email_about_similarity_case_is_sent_only_to_users_with_access() {
     let mut class = class();
-    let case = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: "Similar passages: ada and bob".into(),
-        body: "Look.".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::CreateThreadResponse>("tom", Body::CreateThread(case)).unwrap();
-    let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "I agree.".into() };
-    class.world.run::<v1::ReplyThreadResponse>("ines", Body::ReplyThread(reply)).unwrap();
+    let case =
+        v1::CreateThreadRequest { title: "Similar passages: ada and bob".into(), body: "Look.".into(), ..cs101() };
+    class.send("tom", case).unwrap();
+    class.by("ines").reply(1, "I agree.").unwrap();
     assert_eq!(pending_emails(&class), [expected_email("tom", MailKind::Answer, "1")]);
     class.move_to("ada", "A");
     class.limit_to("tom", &["A"]);
@@ -201,8 +172,7 @@ fn email_is_not_sent_after_opt_out_or_to_refused_address() {
     class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
     let set = |class: &mut Class, kinds: &[MailKind], off| -> RunResult<Vec<MailKind>> {
         let request = v1::SetMailSettingsRequest { kinds: kinds.iter().map(|kind| (*kind).into()).collect(), off };
-        let set: v1::SetMailSettingsResponse = class.world.run("ada", Body::SetMailSettings(request))?;
-        Ok(set.settings.unwrap().off().collect())
+        Ok(class.send("ada", request)?.settings.unwrap().off().collect())
     };
     assert_eq!(set(&mut class, &[MailKind::Grade], true), Ok(vec![MailKind::Grade]));
     assert_eq!(set(&mut class, &[MailKind::Unspecified], true), Err("INVALID_ARGUMENT".into()));
@@ -218,43 +188,32 @@ fn email_is_not_sent_after_opt_out_or_to_refused_address() {
         refusal: "550 no such user".into(),
         ..SentMail::default()
     };
-    note(&mut class, NoteMail { sent: vec![refused], ..NoteMail::default() });
+    class.send("", NoteMail { sent: vec![refused], ..NoteMail::default() }).unwrap();
     assert_eq!(pending_emails(&class), []);
     let list = |class: &Class, who: &str| {
-        let request = v1::ListRefusedAddressesRequest::default();
-        class.world.query(who, |view| list_refused_addresses(view, &request)).map(|listed| listed.addresses.len())
+        class.ask(who, &v1::ListRefusedAddressesRequest::default()).map(|listed| listed.addresses.len())
     };
     assert_eq!((list(&class, "root"), list(&class, "ines")), (Ok(1), Err("WRONG_ROLE".into())));
     let email = Some("ada@example.com".into());
-    let update = v1::UpdateUserRequest { user: "ada".into(), email, ..Default::default() };
-    class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(update)).unwrap();
+    class.send("root", v1::UpdateUserRequest { user: "ada".into(), email, ..Default::default() }).unwrap();
     assert_eq!((pending_emails(&class).len(), list(&class, "root")), (1, Ok(0)));
 }
 
 fn announce(class: &mut Class) -> String {
-    let request = v1::CreateAnnouncementRequest {
-        course: "cs101".into(),
-        title: "Exam moved".into(),
-        body: "To Monday.".into(),
-        sections: Vec::new(),
-    };
-    let response: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
-    response.announcement.unwrap().announcement_id
+    class.by("ines").announce("Exam moved", "To Monday.").unwrap().announcement.unwrap().announcement_id
 }
 
 #[test]
 fn unread_announcement_is_mailed_once() {
     let mut class = class();
     let announcement_id = announce(&mut class);
-    let read =
-        v1::MarkReadRequest { course: "cs101".into(), announcement_id: announcement_id.clone(), ..Default::default() };
-    class.world.run::<v1::MarkReadResponse>("bob", Body::MarkRead(read)).unwrap();
+    class.send("bob", v1::MarkReadRequest { announcement_id: announcement_id.clone(), ..cs101() }).unwrap();
     assert_eq!(topics(&class), ["ada Announcement"]);
     send(&mut class);
     class.world.now_ms += 1;
     let title = Some("The exam has moved".into());
-    let edit = v1::UpdateAnnouncementRequest { course: "cs101".into(), announcement_id, title, ..Default::default() };
-    class.world.run::<v1::UpdateAnnouncementResponse>("ines", Body::UpdateAnnouncement(edit)).unwrap();
+    let edit = v1::UpdateAnnouncementRequest { announcement_id, title, ..cs101() };
+    class.send("ines", edit).unwrap();
     assert!(topics(&class).is_empty());
 }
 
@@ -277,13 +236,8 @@ fn moved_date_is_mailed_with_own_due_date() {
 #[test]
 fn question_is_mailed_to_staff_who_see_the_student() {
     let mut class = class();
-    let ask = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: "My illness".into(),
-        body: "May I?".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::CreateThreadResponse>("ada", Body::CreateThread(ask)).unwrap();
+    let ask = v1::CreateThreadRequest { title: "My illness".into(), body: "May I?".into(), ..cs101() };
+    class.send("ada", ask).unwrap();
     assert_eq!(topics(&class), ["ines Question", "tom Question"]);
     class.move_to("bob", "B");
     class.limit_to("tom", &["B"]);
@@ -296,16 +250,11 @@ fn regrade_is_mailed_to_grader_then_student() {
     class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
     grade(&mut class, "ada", 0);
     send(&mut class);
-    let ask = v1::RequestRegradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        body: "Line 3 is right.".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::RequestRegradeResponse>("ada", Body::RequestRegrade(ask)).unwrap();
+    let ask = v1::RequestRegradeRequest { body: "Line 3 is right.".into(), ..on("hw1") };
+    class.send("ada", ask).unwrap();
     assert_eq!(topics(&class), ["ines Requested(Regrade)"]);
-    let deny = v1::DecideRegradeRequest { course: "cs101".into(), number: 1, body: "No.".into(), ..Default::default() };
-    class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(deny)).unwrap();
+    let deny = v1::DecideRegradeRequest { number: 1, body: "No.".into(), ..cs101() };
+    class.send("ines", deny).unwrap();
     assert_eq!(topics(&class), ["ada Decided(Regrade)"]);
 }
 
@@ -316,8 +265,8 @@ fn late_work_is_mailed_to_instructor_then_student() {
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (Some(closed_at_ms), Some(closed_at_ms)));
     let request_id = class.submit("ada", "hw1", "my words", "").unwrap().extension_request.unwrap().request_id;
     assert_eq!(topics(&class), ["ines Requested(LateWork)"]);
-    let decline = v1::DecideExtensionRequestRequest { course: "cs101".into(), request_id, ..Default::default() };
-    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(decline)).unwrap();
+    let decline = v1::DecideExtensionRequestRequest { request_id, ..cs101() };
+    class.send("ines", decline).unwrap();
     assert_eq!(topics(&class), ["ada Decided(LateWork)"]);
 }
 
@@ -330,7 +279,7 @@ fn old_opt_out_covers_new_kinds() {
     announce(&mut class);
     assert_eq!(topics(&class), ["bob Announcement"]);
     let on = v1::SetMailSettingsRequest { kinds: vec![MailKind::Announcement.into()], off: false };
-    let set: v1::SetMailSettingsResponse = class.world.run("ada", Body::SetMailSettings(on)).unwrap();
+    let set = class.send("ada", on).unwrap();
     assert_eq!((set.settings.unwrap().off.len(), topics(&class).len()), (7, 2));
 }
 
@@ -344,11 +293,10 @@ fn admin_resets_refused_addresses() {
         ..SentMail::default()
     };
     let sent = vec![refusal(&class.ada, "ada@example.org"), refusal(&class.bob, "bob@example.org")];
-    note(&mut class, NoteMail { sent, ..NoteMail::default() });
+    class.send("", NoteMail { sent, ..NoteMail::default() }).unwrap();
     announce(&mut class);
     let reset = |class: &mut Class, who: &str, user: &str| -> RunResult<u32> {
-        let request = Body::ResetRefusedAddresses(v1::ResetRefusedAddressesRequest { user: user.into() });
-        Ok(class.world.run::<v1::ResetRefusedAddressesResponse>(who, request)?.count)
+        Ok(class.send(who, v1::ResetRefusedAddressesRequest { user: user.into() })?.count)
     };
     assert_eq!(reset(&mut class, "ines", ""), Err("WRONG_ROLE".into()));
     assert_eq!(reset(&mut class, "root", "bob"), Ok(1));
@@ -362,16 +310,10 @@ fn extension_request_is_mailed_to_instructor_then_student() {
     let mut class = class();
     let due_at_ms = class.world.now_ms + 100 * HOUR_MS;
     class.assignment("hw1", 10, |it| it.due_at_ms = Some(due_at_ms));
-    let (course, assignment) = (String::from("cs101"), String::from("hw1"));
-    let ask = v1::RequestTimeRequest {
-        course: course.clone(),
-        assignment: assignment.clone(),
-        seconds: 3_600,
-        reason: "I am ill.".into(),
-    };
-    class.world.run::<v1::RequestTimeResponse>("ada", Body::RequestTime(ask)).unwrap();
+    let ask = v1::RequestTimeRequest { seconds: 3_600, reason: "I am ill.".into(), ..on("hw1") };
+    class.send("ada", ask).unwrap();
     assert_eq!(topics(&class), ["ines Requested(Extension)"]);
-    let decline = v1::DecideTimeRequestRequest { course, assignment, user: "ada".into(), ..Default::default() };
-    class.world.run::<v1::DecideTimeRequestResponse>("ines", Body::DecideTimeRequest(decline)).unwrap();
+    let decline = v1::DecideTimeRequestRequest { user: "ada".into(), ..on("hw1") };
+    class.send("ines", decline).unwrap();
     assert_eq!(topics(&class), ["ada Decided(Extension)"]);
 }

@@ -1,16 +1,14 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{
     POINT,
     v1::{MarkReadRequest, OverriddenDate, OverrideSettings},
 };
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 
 use super::*;
 
 fn listed(class: &Class, who: &str, unread_only: bool) -> Vec<Notification> {
-    let request = v1::ListNotificationsRequest { unread_only, ..v1::ListNotificationsRequest::default() };
-    class.world.query(who, |view| list_notifications(view, &request)).unwrap().notifications
+    class.ask(who, &v1::ListNotificationsRequest { unread_only, ..Default::default() }).unwrap().notifications
 }
 
 /// Returns the kind and title of each of a user's unread notifications, newest first.
@@ -18,49 +16,18 @@ fn list_unread(class: &Class, who: &str) -> Vec<(NotificationKind, String)> {
     listed(class, who, true).into_iter().map(|it| (it.kind(), it.title)).collect()
 }
 
-fn mark(class: &mut Class, who: &str, request: MarkReadRequest) -> v1::MarkReadResponse {
-    class.world.run(who, Body::MarkRead(request)).unwrap()
-}
-
 fn everything() -> MarkReadRequest {
-    MarkReadRequest { everything: true, ..MarkReadRequest::default() }
+    MarkReadRequest { everything: true, ..Default::default() }
 }
 
 fn grade(class: &mut Class, score: i64, revision: u64) {
-    let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: score * POINT,
-        base_revision: revision,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
-}
-
-fn post(class: &mut Class) {
     let request =
-        v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..v1::PostGradesRequest::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+        v1::SetGradeRequest { user: "ada".into(), score: score * POINT, base_revision: revision, ..on("hw1") };
+    class.send("tom", request).unwrap();
 }
 
 fn update(class: &mut Class, change: impl FnOnce(&mut v1::AssignmentSettings)) {
-    let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    let read = class
-        .world
-        .query("ines", |view| crate::requests::coursework::assignments::get_assignment(view, &request))
-        .unwrap();
-    let assignment = read.assignment.unwrap();
-    let mut settings = assignment.settings.unwrap();
-    change(&mut settings);
-    let request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        settings: Some(settings),
-        revision: assignment.revision,
-        ..v1::UpdateAssignmentRequest::default()
-    };
-    class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
+    class.by("ines").update_assignment("hw1", change).unwrap();
 }
 
 #[test]
@@ -71,11 +38,11 @@ fn notifies_when_grade_is_posted_or_changed() {
     grade(&mut class, 7, 0);
     assert_eq!(list_unread(&class, "ada"), [], "a hidden grade causes no notification");
     class.world.now_ms += 1;
-    post(&mut class);
+    class.by("ines").post_grades("hw1").unwrap();
     assert_eq!(list_unread(&class, "ada"), grade_notification);
     assert_eq!((list_unread(&class, "bob"), list_unread(&class, "tom")), (vec![], vec![]));
     let id = listed(&class, "ada", true).remove(0).id;
-    mark(&mut class, "ada", MarkReadRequest { notification_ids: vec![id], ..MarkReadRequest::default() });
+    class.send("ada", MarkReadRequest { notification_ids: vec![id], ..Default::default() }).unwrap();
     assert_eq!(class.world.events.len(), 1, "ada's other sessions receive an event");
     assert_eq!((list_unread(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
     class.world.now_ms += 1;
@@ -95,7 +62,7 @@ fn only_affected_students_are_notified_of_date_change() {
     update(&mut class, |settings| settings.due_at_ms = Some(due));
     for who in ["ada", "bob"] {
         assert_eq!(listed(&class, who, true)[0].due_at_ms, Some(due), "{who}");
-        mark(&mut class, who, everything());
+        class.send(who, everything()).unwrap();
     }
     class.world.now_ms += 1;
     let later = Some(OverriddenDate { at_ms: Some(due + HOUR_MS) });
@@ -109,42 +76,26 @@ fn marking_all_as_read_clears_every_kind_of_notification() {
     let mut class = Class::new();
     let past = class.world.now_ms - HOUR_MS;
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (Some(past), Some(past)));
-    let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
-    let late = v1::SubmitRequest { course, assignment, text: "sorry".into(), ..v1::SubmitRequest::default() };
-    let submitted: v1::SubmitResponse = class.world.run("ada", Body::Submit(late)).unwrap();
+    let submitted = class.by("ada").submit("hw1", "sorry").unwrap();
     assert_eq!(list_unread(&class, "ada"), []);
     let decision = v1::DecideExtensionRequestRequest {
-        course: "cs101".into(),
         request_id: submitted.extension_request.unwrap().request_id,
         accept: true,
-        ..v1::DecideExtensionRequestRequest::default()
+        ..cs101()
     };
     class.world.now_ms += 1;
-    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(decision)).unwrap();
-    let question = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: "Why?".into(),
-        body: "I wonder.".into(),
-        ..v1::CreateThreadRequest::default()
-    };
-    class.world.run::<v1::CreateThreadResponse>("ada", Body::CreateThread(question)).unwrap();
+    class.send("ines", decision).unwrap();
+    let question = v1::CreateThreadRequest { title: "Why?".into(), body: "I wonder.".into(), ..cs101() };
+    class.send("ada", question).unwrap();
     class.world.now_ms += 1;
-    let answer = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "Because.".into() };
-    class.world.run::<v1::ReplyThreadResponse>("tom", Body::ReplyThread(answer)).unwrap();
+    class.by("tom").reply(1, "Because.").unwrap();
     class.world.now_ms += 1;
-    let announcement = v1::CreateAnnouncementRequest {
-        course: "cs101".into(),
-        title: "Welcome".into(),
-        body: "Hello.".into(),
-        sections: Vec::new(),
-    };
-    class.world.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement)).unwrap();
+    class.by("ines").announce("Welcome", "Hello.").unwrap();
     let kinds: Vec<NotificationKind> = list_unread(&class, "ada").into_iter().map(|(kind, _)| kind).collect();
     assert_eq!(kinds, [NotificationKind::Announcement, NotificationKind::Message, NotificationKind::Extension]);
-    let home =
-        class.world.query("ada", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of("ada").home().unwrap();
     assert_eq!((home.unread.len(), home.courses[0].unread_notifications), (3, 1));
-    assert_eq!(mark(&mut class, "ada", everything()).still_unread, 0);
+    assert_eq!(class.send("ada", everything()).unwrap().still_unread, 0);
     assert_eq!(list_unread(&class, "ada"), []);
     assert_eq!(list_unread(&class, "bob"), [(NotificationKind::Announcement, "Welcome".to_owned())]);
 }
@@ -154,16 +105,12 @@ fn pages_are_ordered_newest_first() {
     let mut class = Class::new();
     for number in 0..7 {
         class.world.now_ms += 1;
-        let title = format!("News {number}");
-        let request =
-            v1::CreateAnnouncementRequest { course: "cs101".into(), title, body: "…".into(), sections: Vec::new() };
-        class.world.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(request)).unwrap();
+        class.by("ines").announce(&format!("News {number}"), "…").unwrap();
     }
     let (mut titles, mut page_token) = (Vec::new(), String::new());
     loop {
-        let request =
-            v1::ListNotificationsRequest { page_size: 3, page_token, ..v1::ListNotificationsRequest::default() };
-        let page = class.world.query("ada", |view| list_notifications(view, &request)).unwrap();
+        let request = v1::ListNotificationsRequest { page_size: 3, page_token, ..Default::default() };
+        let page = class.ask("ada", &request).unwrap();
         titles.extend(page.notifications.into_iter().map(|it| it.title));
         page_token = page.next_page_token;
         if page_token.is_empty() {
@@ -175,14 +122,13 @@ fn pages_are_ordered_newest_first() {
 
 fn add_material(class: &mut Class, slug: &str, release_at_ms: Option<i64>) {
     let request = v1::CreateMaterialRequest {
-        course: "cs101".into(),
         slug: slug.into(),
         title: format!("Title of {slug}"),
         upload_id: class.upload("ines", &[("notes.md", b"words")]),
         release_at_ms,
-        ..v1::CreateMaterialRequest::default()
+        ..cs101()
     };
-    class.world.run::<v1::CreateMaterialResponse>("ines", Body::CreateMaterial(request)).unwrap();
+    class.send("ines", request).unwrap();
 }
 
 #[test]
@@ -195,7 +141,7 @@ fn notifies_when_assignment_is_published_or_opens() {
     update(&mut class, |it| it.published = true);
     let new = [(NotificationKind::Assignment, "Title of hw1".to_owned())];
     assert_eq!((list_unread(&class, "ada"), list_unread(&class, "tom")), (new.to_vec(), vec![]));
-    mark(&mut class, "ada", everything());
+    class.send("ada", everything()).unwrap();
     assert_eq!(list_unread(&class, "ada"), []);
     class.world.now_ms = opens;
     assert_eq!(list_unread(&class, "ada"), new);
@@ -211,14 +157,12 @@ fn released_material_is_unread_until_opened() {
     class.world.now_ms = released;
     let new = [(NotificationKind::Material, "Title of notes".to_owned())];
     assert_eq!((list_unread(&class, "ada"), list_unread(&class, "tom")), (new.to_vec(), vec![]));
-    let home =
-        class.world.query("ada", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of("ada").home().unwrap();
     assert_eq!((&*home.unread[0].material_slug, home.courses[0].unread_notifications), ("notes", 1));
-    let opened = v1::MarkOpenedRequest { course: "cs101".into(), material: "notes".into() };
-    class.world.run::<v1::MarkOpenedResponse>("ada", Body::MarkOpened(opened)).unwrap();
+    class.send("ada", v1::MarkOpenedRequest { material: "notes".into(), ..cs101() }).unwrap();
     assert_eq!((list_unread(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
     assert_eq!(list_unread(&class, "bob"), new);
-    mark(&mut class, "bob", everything());
+    class.send("bob", everything()).unwrap();
     assert_eq!(list_unread(&class, "bob"), []);
 }
 
@@ -242,15 +186,12 @@ fn preexisting_content_causes_no_notification() {
     class.world.now_ms += 1;
     add_material(&mut class, "first", None);
     class.world.now_ms += 1;
-    let state = Some(v1::CourseState::Available.into());
-    let open = v1::UpdateCourseRequest { course: "cs101".into(), state, ..v1::UpdateCourseRequest::default() };
-    class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(open)).unwrap();
+    class.by("ines").set_course_state(v1::CourseState::Available).unwrap();
     assert_eq!(list_unread(&class, "ada"), []);
     class.world.now_ms += 1;
     add_material(&mut class, "second", None);
     class.world.now_ms += 1;
-    let (course_id, carl) = (class.course_id.clone(), class.world.person("carl", v1::AccountRights::default()));
-    class.world.enroll(&course_id, &carl, v1::EnrollmentType::Student);
+    class.add_student("carl");
     let second = vec![(NotificationKind::Material, "Title of second".to_owned())];
     assert_eq!((list_unread(&class, "ada"), list_unread(&class, "carl")), (second, vec![]));
 }
@@ -259,22 +200,13 @@ fn preexisting_content_causes_no_notification() {
 fn changed_grade_is_first_on_home() {
     let mut class = Class::new();
     let latest = |class: &Class| {
-        let home =
-            class.world.query("ada", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {}));
+        let home = class.view_of("ada").home();
         home.unwrap().grades.remove(0).assignment_slug
     };
     for assignment in ["hw1", "hw2"] {
         class.assignment(assignment, 10, |_| {});
-        let (course, assignment) = (String::from("cs101"), String::from(assignment));
-        let set = v1::SetGradeRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            user: "ada".into(),
-            ..v1::SetGradeRequest::default()
-        };
-        class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(set)).unwrap();
-        let post = v1::PostGradesRequest { course, assignment, ..v1::PostGradesRequest::default() };
-        class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+        class.send("tom", v1::SetGradeRequest { user: "ada".into(), ..on(assignment) }).unwrap();
+        class.by("ines").post_grades(assignment).unwrap();
         class.world.now_ms += 1;
     }
     assert_eq!(latest(&class), "hw2");

@@ -76,21 +76,14 @@ fn read(store: &dyn Store, thread: &ThreadRecord) -> StoreResult<Option<v1::Staf
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::internal::v1::command::Body;
 
     use super::*;
-    use crate::fixture::Class;
-    use crate::requests::admin::tutors::prepare_answer;
+    use crate::fixture::{Class, cs101};
 
     fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> u64 {
-        let (course, title, body) = ("cs101".into(), "Is 0 even?".into(), "I am\nnot sure.".into());
-        let request = v1::CreateThreadRequest { course, title, body, ..request };
-        class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).unwrap().thread.unwrap().number
-    }
-
-    fn reply(class: &mut Class, who: &str, number: u64, body: &str) {
-        let request = v1::ReplyThreadRequest { course: "cs101".into(), number, body: body.into() };
-        class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
+        let (title, body) = ("Is 0 even?".into(), "I am\nnot sure.".into());
+        let request = v1::CreateThreadRequest { course: "cs101".into(), title, body, ..request };
+        class.send(who, request).unwrap().thread.unwrap().number
     }
 
     fn public(assignment: &str) -> v1::CreateThreadRequest {
@@ -106,8 +99,7 @@ mod tests {
     }
 
     fn answers(class: &Class) -> Vec<v1::StaffAnswer> {
-        let request = v1::PrepareAnswerRequest { course: "cs101".into(), number: 1 };
-        class.world.query("ada", |view| prepare_answer(view, &request)).unwrap().staff_answers
+        class.ask("ada", &v1::PrepareAnswerRequest { number: 1, ..cs101() }).unwrap().staff_answers
     }
 
     #[test]
@@ -115,11 +107,11 @@ mod tests {
         let mut class = class();
         let visibility = ThreadVisibility::Private.into();
         let private = ask(&mut class, "bob", v1::CreateThreadRequest { visibility, ..Default::default() });
-        reply(&mut class, "ines", private, "Between us: yes.");
+        class.by("ines").reply(private, "Between us: yes.").unwrap();
         let number = ask(&mut class, "bob", public(""));
-        reply(&mut class, "ada", number, "No.");
+        class.by("ada").reply(number, "No.").unwrap();
         assert_eq!(answers(&class), []);
-        reply(&mut class, "ines", number, "Yes.");
+        class.by("ines").reply(number, "Yes.").unwrap();
         let question = "Is 0 even? – I am not sure.".into();
         assert_eq!(answers(&class), [v1::StaffAnswer { number, question, answer: "Yes.".into() }]);
     }
@@ -129,10 +121,9 @@ mod tests {
         for message in [1, 2] {
             let mut class = class();
             let number = ask(&mut class, "bob", public(""));
-            reply(&mut class, "ines", number, "Yes.");
-            let (course, reason) = ("cs101".into(), "wrong".into());
-            let hide = v1::HideMessageRequest { course, number, message, withdraw: false, reason };
-            class.world.run::<v1::HideMessageResponse>("ines", Body::HideMessage(hide)).unwrap();
+            class.by("ines").reply(number, "Yes.").unwrap();
+            let hide = v1::HideMessageRequest { number, message, withdraw: false, reason: "wrong".into(), ..cs101() };
+            class.send("ines", hide).unwrap();
             assert_eq!(answers(&class), [], "message {message}");
         }
     }
@@ -142,7 +133,7 @@ mod tests {
         let mut class = class();
         class.assignment("hw1", 10, |_| {});
         let number = ask(&mut class, "bob", public("hw1"));
-        reply(&mut class, "ines", number, "Yes.");
+        class.by("ines").reply(number, "Yes.").unwrap();
         assert_eq!(answers(&class).len(), 1);
         class.change_settings("hw1", |settings| settings.published = false);
         assert_eq!(answers(&class), []);

@@ -1,65 +1,35 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::CourseState;
 
 use super::*;
-use crate::fixture::Class;
-
-type CallResult<T> = std::result::Result<T, String>;
+use crate::fixture::{Class, RunResult, cs101, on};
 
 fn question(visibility: ThreadVisibility, anonymous: bool) -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {
-        course: "cs101".into(),
         title: "Why two phases?".into(),
         body: "I do not see it.".into(),
         visibility: visibility.into(),
         anonymous,
-        ..v1::CreateThreadRequest::default()
+        ..cs101()
     }
 }
 
-fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> CallResult<v1::Thread> {
-    let response: v1::CreateThreadResponse = class.world.run(who, Body::CreateThread(request))?;
-    Ok(response.thread.unwrap())
+fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> RunResult<v1::Thread> {
+    Ok(class.send(who, request)?.thread.unwrap())
 }
 
-fn reply(class: &mut Class, who: &str, number: u64, body: &str) -> CallResult<v1::ReplyThreadResponse> {
-    class
-        .world
-        .run(who, Body::ReplyThread(v1::ReplyThreadRequest { course: "cs101".into(), number, body: body.into() }))
+fn set_state(class: &mut Class, who: &str, number: u64, state: ThreadState) -> RunResult<ThreadState> {
+    Ok(class.send(who, v1::SetThreadStateRequest { number, state: state.into(), ..cs101() })?.thread.unwrap().state())
 }
 
-fn set_state(class: &mut Class, who: &str, number: u64, state: ThreadState) -> CallResult<ThreadState> {
-    let request = v1::SetThreadStateRequest { course: "cs101".into(), number, state: state.into() };
-    let response: v1::SetThreadStateResponse = class.world.run(who, Body::SetThreadState(request))?;
-    Ok(response.thread.unwrap().state())
-}
-
-fn mark_as_read(class: &mut Class, who: &str, thread_number: u64, through_message: u32) -> CallResult<()> {
-    let request = v1::MarkReadRequest {
-        course: "cs101".into(),
-        thread_number,
-        through_message,
-        ..v1::MarkReadRequest::default()
-    };
-    class.world.run::<v1::MarkReadResponse>(who, Body::MarkRead(request)).map(drop)
-}
-
-fn get(class: &Class, who: &str, number: u64) -> CallResult<v1::GetThreadResponse> {
-    let request = v1::GetThreadRequest { course: "cs101".into(), number, ..v1::GetThreadRequest::default() };
-    class.world.query(who, |view| get_thread(view, &request))
+fn mark_as_read(class: &mut Class, who: &str, thread_number: u64, through_message: u32) -> RunResult<()> {
+    class.send(who, v1::MarkReadRequest { thread_number, through_message, ..cs101() }).map(drop)
 }
 
 fn list(class: &Class, who: &str, open_only: bool) -> Vec<u64> {
     let (mut token, mut numbers) = (String::new(), Vec::new());
     loop {
-        let request = v1::ListThreadsRequest {
-            course: "cs101".into(),
-            open_only,
-            page_size: 2,
-            page_token: token,
-            ..v1::ListThreadsRequest::default()
-        };
-        let page = class.world.query(who, |view| list_threads(view, &request)).unwrap();
+        let request = v1::ListThreadsRequest { open_only, page_size: 2, page_token: token, ..cs101() };
+        let page = class.ask(who, &request).unwrap();
         assert!(page.threads.len() == 2 || page.next_page_token.is_empty(), "every page but the last is full");
         numbers.extend(page.threads.iter().map(|thread| thread.number));
         token = page.next_page_token;
@@ -75,16 +45,16 @@ fn only_asker_and_staff_see_private_thread() {
     let thread = ask(&mut class, "ada", question(ThreadVisibility::Unspecified, false)).unwrap();
     assert_eq!((thread.number, thread.visibility(), thread.state()), (1, ThreadVisibility::Private, ThreadState::Open));
     assert_eq!(class.world.events[0].audience, Audience::UserAndStaff(class.ada.clone()));
-    assert_eq!(get(&class, "bob", 1).unwrap_err(), "NOT_FOUND");
-    assert_eq!(reply(&mut class, "bob", 1, "Me neither").unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("bob").thread(1).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.by("bob").reply(1, "Me neither").unwrap_err(), "NOT_FOUND");
     assert_eq!(set_state(&mut class, "bob", 1, ThreadState::Resolved).unwrap_err(), "NOT_FOUND");
     assert_eq!(mark_as_read(&mut class, "bob", 1, 0).unwrap_err(), "NOT_FOUND");
     assert_eq!(list(&class, "bob", false), [0_u64; 0]);
     for who in ["ada", "tom", "ines", "root"] {
         assert_eq!(list(&class, who, false), [1], "{who}");
-        assert_eq!(get(&class, who, 1).unwrap().messages.len(), 1, "{who}");
+        assert_eq!(class.view_of(who).thread(1).unwrap().messages.len(), 1, "{who}");
     }
-    assert_eq!(get(&class, "eve", 1).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("eve").thread(1).unwrap_err(), "NOT_FOUND");
 }
 
 /// A staff reply marks the thread as answered, and a reply from the asker reopens it.
@@ -93,12 +63,12 @@ fn state_of_thread_is_updated_by_replies() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     let state = |response: v1::ReplyThreadResponse| response.thread.unwrap().state();
-    assert_eq!(reply(&mut class, "bob", 1, "Same here.").map(state), Ok(ThreadState::Open));
-    let answer = reply(&mut class, "tom", 1, "Because of the log.").unwrap();
+    assert_eq!(class.by("bob").reply(1, "Same here.").map(state), Ok(ThreadState::Open));
+    let answer = class.by("tom").reply(1, "Because of the log.").unwrap();
     assert!(answer.message.as_ref().unwrap().from_staff && !answer.message.as_ref().unwrap().unread);
     assert_eq!(state(answer), ThreadState::Answered);
-    assert_eq!(reply(&mut class, "bob", 1, "Ah!").map(state), Ok(ThreadState::Answered));
-    assert_eq!(reply(&mut class, "ada", 1, "But why?").map(state), Ok(ThreadState::Open));
+    assert_eq!(class.by("bob").reply(1, "Ah!").map(state), Ok(ThreadState::Answered));
+    assert_eq!(class.by("ada").reply(1, "But why?").map(state), Ok(ThreadState::Open));
     assert_eq!(set_state(&mut class, "ada", 1, ThreadState::Resolved), Ok(ThreadState::Resolved));
     assert_eq!(list(&class, "tom", true), [0_u64; 0]);
     assert_eq!(set_state(&mut class, "ines", 1, ThreadState::Open), Ok(ThreadState::Open));
@@ -112,10 +82,10 @@ fn anonymous_asker_is_hidden_from_other_students() {
     let mine = ask(&mut class, "ada", question(ThreadVisibility::Course, true)).unwrap();
     assert_eq!(mine.author.unwrap().username, "ada", "an anonymous author sees her own name");
     assert_eq!(class.world.events[0].audience, Audience::Course);
-    reply(&mut class, "bob", 1, "Good question.").unwrap();
-    reply(&mut class, "ada", 1, "Thanks.").unwrap();
+    class.by("bob").reply(1, "Good question.").unwrap();
+    class.by("ada").reply(1, "Thanks.").unwrap();
     let shown = |who: &str| {
-        let got = get(&class, who, 1).unwrap();
+        let got = class.view_of(who).thread(1).unwrap();
         let name = |author: Option<PersonRef>| author.map_or(String::new(), |person| person.username);
         let mut names = vec![name(got.thread.unwrap().author)];
         names.extend(got.messages.into_iter().map(|message| name(message.author)));
@@ -124,12 +94,11 @@ fn anonymous_asker_is_hidden_from_other_students() {
     assert_eq!(shown("bob"), ["", "", "bob", ""]);
     assert_eq!(shown("ada"), ["ada", "ada", "bob", "ada"]);
     assert_eq!(shown("tom"), ["ada", "ada", "bob", "ada"]);
-    let request = v1::ListThreadsRequest { course: "cs101".into(), ..v1::ListThreadsRequest::default() };
-    let listed = class.world.query("bob", |view| list_threads(view, &request)).unwrap();
+    let listed = class.ask("bob", &v1::ListThreadsRequest { ..cs101() }).unwrap();
     assert_eq!(listed.threads[0].author, None);
-    let answered = reply(&mut class, "bob", 1, "Welcome.").unwrap();
+    let answered = class.by("bob").reply(1, "Welcome.").unwrap();
     assert_eq!(answered.thread.unwrap().author, None);
-    let everything = format!("{listed:?} {:?}", get(&class, "bob", 1).unwrap());
+    let everything = format!("{listed:?} {:?}", class.view_of("bob").thread(1).unwrap());
     assert!(!everything.contains(&class.ada) && !everything.contains("ada\""), "{everything}");
     assert_eq!(ask(&mut class, "tom", question(ThreadVisibility::Course, true)).unwrap_err(), "INVALID_ARGUMENT");
 }
@@ -138,10 +107,10 @@ fn anonymous_asker_is_hidden_from_other_students() {
 fn unread_count_depends_on_last_message_read() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
-    reply(&mut class, "tom", 1, "One.").unwrap();
-    reply(&mut class, "tom", 1, "Two.").unwrap();
+    class.by("tom").reply(1, "One.").unwrap();
+    class.by("tom").reply(1, "Two.").unwrap();
     let unread = |class: &Class, who: &str| {
-        let got = get(class, who, 1).unwrap();
+        let got = class.view_of(who).thread(1).unwrap();
         let flags: Vec<bool> = got.messages.iter().map(|message| message.unread).collect();
         (got.thread.unwrap().unread_count, flags)
     };
@@ -157,7 +126,7 @@ fn unread_count_depends_on_last_message_read() {
     mark_as_read(&mut class, "ada", 1, 0).unwrap();
     mark_as_read(&mut class, "bob", 1, 99).unwrap();
     assert_eq!((unread(&class, "ada").0, unread(&class, "bob").0), (0, 0));
-    reply(&mut class, "tom", 1, "Three.").unwrap();
+    class.by("tom").reply(1, "Three.").unwrap();
     assert_eq!(unread(&class, "bob").0, 1);
 }
 
@@ -171,7 +140,7 @@ fn lists_visible_threads_newest_first() {
     }
     assert_eq!(list(&class, "bob", false), [8, 6, 4, 2]);
     assert_eq!(list(&class, "ada", false), [9, 8, 7, 6, 5, 4, 3, 2, 1]);
-    reply(&mut class, "tom", 6, "So.").unwrap();
+    class.by("tom").reply(6, "So.").unwrap();
     assert_eq!(list(&class, "bob", true), [8, 4, 2]);
 }
 
@@ -187,7 +156,7 @@ fn asker_can_only_reference_visible_assignment() {
     assert_eq!(ask(&mut class, "ada", on("hw9")).unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "tom", on("secret")).unwrap().assignment_slug, "secret");
     assert_eq!(
-        get(&class, "ada", 2).unwrap().thread.unwrap().assignment_slug,
+        class.view_of("ada").thread(2).unwrap().thread.unwrap().assignment_slug,
         "",
         "a thread doesn't reveal an unpublished assignment"
     );
@@ -202,18 +171,18 @@ fn rejects_invalid_posts() {
     assert_eq!(ask(&mut class, "ada", untitled).unwrap_err(), "INVALID_ARGUMENT");
     let wordy = v1::CreateThreadRequest { title: "x".repeat(201), ..question(ThreadVisibility::Course, false) };
     assert_eq!(ask(&mut class, "ada", wordy).unwrap_err(), "TOO_LONG");
-    assert_eq!(reply(&mut class, "ada", 1, "\n").unwrap_err(), "INVALID_ARGUMENT");
-    assert_eq!(reply(&mut class, "ada", 1, &"x".repeat(limits::BODY_BYTES + 1)).unwrap_err(), "TOO_LONG");
-    assert_eq!(reply(&mut class, "ada", 2, "Hello?").unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.by("ada").reply(1, "\n").unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(class.by("ada").reply(1, &"x".repeat(limits::BODY_BYTES + 1)).unwrap_err(), "TOO_LONG");
+    assert_eq!(class.by("ada").reply(2, "Hello?").unwrap_err(), "NOT_FOUND");
     assert_eq!(ask(&mut class, "eve", question(ThreadVisibility::Course, false)).unwrap_err(), "NOT_FOUND");
     let mut full: ThreadRecord =
         class.world.store.record(Table::Threads, &key2(&class.course_id, 1_u64)).unwrap().unwrap();
     full.message_count = MAX_MESSAGES;
     let key = key2(&class.course_id, 1_u64);
     class.put(Table::Threads, key, &full);
-    assert_eq!(reply(&mut class, "ada", 1, "One more").unwrap_err(), "TOO_MANY");
+    assert_eq!(class.by("ada").reply(1, "One more").unwrap_err(), "TOO_MANY");
     class.set_course_state(CourseState::Completed);
-    assert_eq!(reply(&mut class, "ada", 1, "Hello?").unwrap_err(), "WRONG_STATE");
+    assert_eq!(class.by("ada").reply(1, "Hello?").unwrap_err(), "WRONG_STATE");
     assert_eq!(set_state(&mut class, "ada", 1, ThreadState::Resolved).unwrap_err(), "WRONG_STATE");
     assert_eq!(ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap_err(), "WRONG_STATE");
     mark_as_read(&mut class, "ada", 1, 0).unwrap();
@@ -224,12 +193,12 @@ fn long_messages_are_split_into_smaller_pages() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     for _ in 0..40 {
-        reply(&mut class, "tom", 1, &"x".repeat(limits::BODY_BYTES)).unwrap();
+        class.by("tom").reply(1, &"x".repeat(limits::BODY_BYTES)).unwrap();
     }
     let (mut token, mut pages) = (String::new(), Vec::new());
     loop {
-        let request = v1::GetThreadRequest { course: "cs101".into(), number: 1, page_size: 500, page_token: token };
-        let page = class.world.query("ada", |view| get_thread(view, &request)).unwrap();
+        let request = v1::GetThreadRequest { number: 1, page_size: 500, page_token: token, ..cs101() };
+        let page = class.ask("ada", &request).unwrap();
         pages.push(page.messages.len());
         token = page.next_page_token;
         if token.is_empty() {
@@ -244,16 +213,11 @@ fn filters_threads_by_assignment() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("secret", 10, |settings| settings.published = false);
-    let on = v1::CreateThreadRequest { assignment: "hw1".into(), ..question(ThreadVisibility::Course, false) };
-    let on_hw1 = ask(&mut class, "ada", on).unwrap();
+    let about_hw1 = v1::CreateThreadRequest { assignment: "hw1".into(), ..question(ThreadVisibility::Course, false) };
+    let on_hw1 = ask(&mut class, "ada", about_hw1).unwrap();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     let listed = |assignment: &str| {
-        let request = v1::ListThreadsRequest {
-            course: "cs101".into(),
-            assignment: assignment.into(),
-            ..v1::ListThreadsRequest::default()
-        };
-        let page = class.world.query("bob", |view| list_threads(view, &request))?;
+        let page = class.ask("bob", &v1::ListThreadsRequest { ..on(assignment) })?;
         Ok(page.threads.into_iter().map(|thread| thread.number).collect::<Vec<_>>())
     };
     assert_eq!(listed("hw1"), Ok(vec![on_hw1.number]));
@@ -271,15 +235,15 @@ fn hourly_post_limit_applies_only_to_students() {
     }
     assert_eq!(ask(&mut class, "ada", thread()).unwrap_err(), "TOO_MANY");
     for _ in limits::THREADS_PER_HOUR..limits::MESSAGES_PER_HOUR {
-        reply(&mut class, "ada", 1, "And another thing.").unwrap();
+        class.by("ada").reply(1, "And another thing.").unwrap();
     }
-    assert_eq!(reply(&mut class, "ada", 1, "And another thing.").unwrap_err(), "TOO_MANY");
+    assert_eq!(class.by("ada").reply(1, "And another thing.").unwrap_err(), "TOO_MANY");
     ask(&mut class, "bob", thread()).expect("the thread limit is per user");
     for _ in 0..=limits::MESSAGES_PER_HOUR {
-        reply(&mut class, "tom", 1, "Patience.").unwrap();
+        class.by("tom").reply(1, "Patience.").unwrap();
     }
     class.world.now_ms += crate::fixture::HOUR_MS;
-    reply(&mut class, "ada", 1, "An hour later.").unwrap();
+    class.by("ada").reply(1, "An hour later.").unwrap();
     ask(&mut class, "ada", thread()).unwrap();
 }
 
@@ -287,12 +251,10 @@ fn hourly_post_limit_applies_only_to_students() {
 fn endorsing_student_reply_marks_thread_answered() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, true)).unwrap();
-    reply(&mut class, "bob", 1, "One to promise, one to do it.").unwrap();
-    reply(&mut class, "ada", 1, "Why promise?").unwrap();
-    let mut endorse = |who: &str, message: u32, withdraw: bool| -> CallResult<Option<String>> {
-        let request =
-            v1::EndorseAnswerRequest { course: "cs101".into(), number: 1, message, withdraw, ..Default::default() };
-        let endorsed: v1::EndorseAnswerResponse = class.world.run(who, Body::EndorseAnswer(request))?;
+    class.by("bob").reply(1, "One to promise, one to do it.").unwrap();
+    class.by("ada").reply(1, "Why promise?").unwrap();
+    let mut endorse = |who: &str, message: u32, withdraw: bool| -> RunResult<Option<String>> {
+        let endorsed = class.send(who, v1::EndorseAnswerRequest { number: 1, message, withdraw, ..cs101() })?;
         Ok(endorsed.message.unwrap().endorsed_by.map(|person| person.username))
     };
     assert_eq!(endorse("bob", 2, false).unwrap_err(), "WRONG_ROLE");
@@ -300,20 +262,15 @@ fn endorsing_student_reply_marks_thread_answered() {
         assert_eq!(endorse("tom", no_answer, false).unwrap_err(), "NOT_FOUND", "{no_answer}");
     }
     assert_eq!(endorse("tom", 2, false), Ok(Some("tom".into())));
-    let seen = get(&class, "ada", 1).unwrap();
+    let seen = class.view_of("ada").thread(1).unwrap();
     assert_eq!(seen.thread.unwrap().state(), ThreadState::Answered);
     assert_eq!(seen.messages[1].endorsed_by.as_ref().unwrap().username, "tom");
 }
 
-fn hide(class: &mut Class, who: &str, message: u32, withdraw: bool) -> CallResult<()> {
-    let request = v1::HideMessageRequest {
-        course: "cs101".into(),
-        number: 1,
-        message,
-        withdraw,
-        reason: "gives the solution away".into(),
-    };
-    class.world.run::<v1::HideMessageResponse>(who, Body::HideMessage(request)).map(drop)
+fn hide(class: &mut Class, who: &str, message: u32, withdraw: bool) -> RunResult<()> {
+    let request =
+        v1::HideMessageRequest { number: 1, message, withdraw, reason: "gives the solution away".into(), ..cs101() };
+    class.send(who, request).map(drop)
 }
 
 /// A hidden message also doesn't count as unread for anyone.
@@ -321,14 +278,11 @@ fn hide(class: &mut Class, who: &str, message: u32, withdraw: bool) -> CallResul
 fn only_author_and_staff_see_hidden_message() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
-    reply(&mut class, "bob", 1, "The answer is 42.").unwrap();
-    reply(&mut class, "tom", 1, "Think of the log.").unwrap();
+    class.by("bob").reply(1, "The answer is 42.").unwrap();
+    class.by("tom").reply(1, "Think of the log.").unwrap();
     let visible_and_unread = |class: &Class, who: &str| {
-        let got = get(class, who, 1).unwrap();
-        let home = class
-            .world
-            .query(who, |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {}))
-            .unwrap();
+        let got = class.view_of(who).thread(1).unwrap();
+        let home = class.view_of(who).home().unwrap();
         let numbers: Vec<u32> = got.messages.iter().map(|message| message.number).collect();
         (numbers, got.thread.unwrap().unread_count, home.courses[0].unread_messages)
     };
@@ -341,10 +295,9 @@ fn only_author_and_staff_see_hidden_message() {
     assert_eq!(visible_and_unread(&class, "ada"), (vec![1, 3], 1, 1));
     assert_eq!(visible_and_unread(&class, "bob"), (vec![1, 2, 3], 1, 1));
     assert_eq!(visible_and_unread(&class, "ines"), (vec![1, 2, 3], 2, 2));
-    assert_eq!(get(&class, "bob", 1).unwrap().messages[1].hidden_by.as_ref().unwrap().username, "tom");
-    let trail = v1::ListAuditRequest { course: "cs101".into(), action: "thread.hide".into(), ..Default::default() };
-    let trail =
-        class.world.query("ines", |view| crate::requests::grading::audit::list_audit(view, &trail)).unwrap().entries;
+    assert_eq!(class.view_of("bob").thread(1).unwrap().messages[1].hidden_by.as_ref().unwrap().username, "tom");
+    let trail = v1::ListAuditRequest { action: "thread.hide".into(), ..cs101() };
+    let trail = class.ask("ines", &trail).unwrap().entries;
     assert_eq!((&*trail[0].subject, &*trail[0].reason), ("cs101/1 message 2", "gives the solution away"));
     hide(&mut class, "ines", 2, true).unwrap();
     assert_eq!(visible_and_unread(&class, "ada"), (vec![1, 2, 3], 2, 2));
@@ -354,18 +307,16 @@ fn only_author_and_staff_see_hidden_message() {
 fn making_thread_private_hides_it_from_classmates() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
-    reply(&mut class, "bob", 1, "The answer is 42.").unwrap();
-    let make_private = |class: &mut Class, who: &str| -> CallResult<ThreadVisibility> {
-        let request = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
-        let response: v1::MakeThreadPrivateResponse = class.world.run(who, Body::MakeThreadPrivate(request))?;
-        Ok(response.thread.unwrap().visibility())
+    class.by("bob").reply(1, "The answer is 42.").unwrap();
+    let make_private = |class: &mut Class, who: &str| -> RunResult<ThreadVisibility> {
+        Ok(class.send(who, v1::MakeThreadPrivateRequest { number: 1, ..cs101() })?.thread.unwrap().visibility())
     };
     assert_eq!(make_private(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
     assert_eq!(make_private(&mut class, "tom"), Ok(ThreadVisibility::Private));
     assert_eq!(class.world.events[0].audience, Audience::Course, "users who lost access are notified too");
-    assert_eq!(get(&class, "bob", 1).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.view_of("bob").thread(1).unwrap_err(), "NOT_FOUND");
     assert_eq!((list(&class, "bob", false), list(&class, "ada", false)), (vec![], vec![1]));
-    reply(&mut class, "ada", 1, "Thanks.").unwrap();
+    class.by("ada").reply(1, "Thanks.").unwrap();
     assert_eq!(class.world.events[0].audience, Audience::UserAndStaff(class.ada.clone()));
     assert_eq!(make_private(&mut class, "ines"), Ok(ThreadVisibility::Private));
     assert!(class.world.events.is_empty(), "an unchanged visibility emits no event");

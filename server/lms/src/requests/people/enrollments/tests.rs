@@ -1,15 +1,8 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{
-    self, AccountRights, CourseState, CreateUserRequest, CreateUserResponse, ListAuditRequest, ThreadVisibility,
-};
+use lectern_proto::v1::{self, AccountRights, CourseState, CreateUserRequest, ListAuditRequest, ThreadVisibility};
 
 use super::*;
 use crate::access::enrollment::courses_of;
-use crate::fixture::Class;
-use crate::requests::course::courses;
-use crate::requests::coursework::{assignments, attempts};
-use crate::requests::grading::audit;
-use crate::requests::messages::threads;
+use crate::fixture::{Class, RunResult, cs101, on};
 use crate::store::limits;
 use crate::testing::World;
 
@@ -29,11 +22,8 @@ fn world() -> World {
     world
 }
 
-fn add(world: &mut World, by: &str, user: &str, kind: EnrollmentType) -> std::result::Result<Enrollment, String> {
-    let request =
-        EnrollRequest { course: "cs101".into(), user: user.into(), r#type: kind.into(), ..Default::default() };
-    let response: EnrollResponse = world.run(by, Body::Enroll(request))?;
-    Ok(response.enrollment.unwrap())
+fn add(world: &mut World, by: &str, user: &str, kind: EnrollmentType) -> RunResult<Enrollment> {
+    Ok(world.send(by, EnrollRequest { user: user.into(), r#type: kind.into(), ..cs101() })?.enrollment.unwrap())
 }
 
 fn change(
@@ -42,26 +32,23 @@ fn change(
     user: &str,
     kind: Option<EnrollmentType>,
     state: Option<EnrollmentState>,
-) -> std::result::Result<Enrollment, String> {
+) -> RunResult<Enrollment> {
     let request = UpdateEnrollmentRequest {
-        course: "cs101".into(),
         user: user.into(),
         r#type: kind.map(Into::into),
         state: state.map(Into::into),
         reason: "why".into(),
-        ..Default::default()
+        ..cs101()
     };
-    let response: UpdateEnrollmentResponse = world.run(by, Body::UpdateEnrollment(request))?;
-    Ok(response.enrollment.unwrap())
+    Ok(world.send(by, request)?.enrollment.unwrap())
 }
 
 fn student_count(world: &World) -> u32 {
     lookup::course(&world.store, "cs101").unwrap().unwrap().student_count
 }
 
-fn listed(world: &World, by: &str) -> std::result::Result<Vec<Enrollment>, String> {
-    let request = ListEnrollmentsRequest { course: "cs101".into(), ..ListEnrollmentsRequest::default() };
-    Ok(world.query(by, |view| list_enrollments(view, &request))?.enrollments)
+fn listed(world: &World, by: &str) -> RunResult<Vec<Enrollment>> {
+    Ok(world.ask(by, &ListEnrollmentsRequest { ..cs101() })?.enrollments)
 }
 
 #[test]
@@ -82,8 +69,7 @@ fn only_instructors_and_admins_can_enroll() {
 #[test]
 fn unactivated_user_is_counted_as_invited_student() {
     let mut world = world();
-    let request = CreateUserRequest { username: "new".into(), name: "New".into(), ..CreateUserRequest::default() };
-    world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
+    world.send("root", CreateUserRequest { username: "new".into(), name: "New".into(), ..Default::default() }).unwrap();
     let enrollment = add(&mut world, "ines", "new", EnrollmentType::Student).unwrap();
     assert_eq!((enrollment.state(), enrollment.activated), (EnrollmentState::Invited, false));
     assert_eq!(student_count(&world), 2);
@@ -142,19 +128,14 @@ fn changes_are_audited_and_require_an_open_course() {
     let mut world = world();
     change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), Some(EnrollmentState::Inactive)).unwrap();
     change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), None).unwrap();
-    let request = ListAuditRequest { course: "cs101".into(), ..ListAuditRequest::default() };
-    let entries = world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = world.ask("ines", &ListAuditRequest { ..cs101() }).unwrap().entries;
     let logged: Vec<_> = entries.iter().map(|it| (&*it.action, &*it.subject, &*it.before, &*it.after)).collect();
     assert_eq!(
         logged,
         [("enrollment.state", "cs101 ada", "active", "inactive"), ("enrollment.role", "cs101 ada", "student", "ta")]
     );
-    let complete = lectern_proto::v1::UpdateCourseRequest {
-        course: "cs101".into(),
-        state: Some(CourseState::Completed.into()),
-        ..Default::default()
-    };
-    world.run::<lectern_proto::v1::UpdateCourseResponse>("ines", Body::UpdateCourse(complete)).unwrap();
+    let complete = lectern_proto::v1::UpdateCourseRequest { state: Some(CourseState::Completed.into()), ..cs101() };
+    world.send("ines", complete).unwrap();
     assert_eq!(add(&mut world, "ines", "bob", EnrollmentType::Student), Err("WRONG_STATE".into()));
     assert_eq!(change(&mut world, "ines", "tom", None, None), Err("WRONG_STATE".into()));
 }
@@ -165,15 +146,9 @@ fn enrolling_creates_sections_up_to_limit() {
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     let mut enroll_in = |section: &str| {
         let user_id = world.person(&format!("p{}", world.index), AccountRights::default());
-        let request = EnrollRequest {
-            course: "cs101".into(),
-            user: user_id,
-            r#type: EnrollmentType::Student.into(),
-            section: section.into(),
-            ..EnrollRequest::default()
-        };
-        let response = world.run::<EnrollResponse>("ines", Body::Enroll(request))?;
-        Ok::<_, String>(response.enrollment.unwrap().section_id)
+        let request =
+            EnrollRequest { user: user_id, r#type: EnrollmentType::Student.into(), section: section.into(), ..cs101() };
+        Ok::<_, String>(world.send("ines", request)?.enrollment.unwrap().section_id)
     };
     assert_eq!(enroll_in("").unwrap(), course.default_section_id);
     let first = enroll_in("Lab A").unwrap();
@@ -212,29 +187,18 @@ fn page_token_does_not_leak_other_course() {
     let eve = world.person("eve", AccountRights::default());
     world.enroll(&other, &eve, EnrollmentType::Student);
     for token in [crate::to_hex(b""), crate::to_hex(b"0"), crate::to_hex(other.as_bytes()), "zz".into()] {
-        let request =
-            ListEnrollmentsRequest { course: "cs101".into(), page_token: token, ..ListEnrollmentsRequest::default() };
-        let answer = world.query("ines", |view| list_enrollments(view, &request));
+        let answer = world.ask("ines", &ListEnrollmentsRequest { page_token: token, ..cs101() });
         assert!(answer.is_err() || answer.is_ok_and(|it| it.enrollments.len() == 3));
     }
-    let tas = ListEnrollmentsRequest {
-        course: "cs101".into(),
-        r#type: EnrollmentType::Ta.into(),
-        ..ListEnrollmentsRequest::default()
-    };
-    assert_eq!(world.query("ines", |view| list_enrollments(view, &tas)).unwrap().enrollments.len(), 1);
+    let tas = ListEnrollmentsRequest { r#type: EnrollmentType::Ta.into(), ..cs101() };
+    assert_eq!(world.ask("ines", &tas).unwrap().enrollments.len(), 1);
 }
 
 #[test]
 fn filters_members_by_partial_name() {
     let world = world();
     let found = |by: &str, contains: &str| {
-        let request = ListEnrollmentsRequest {
-            course: "cs101".into(),
-            contains: contains.into(),
-            ..ListEnrollmentsRequest::default()
-        };
-        let answer = world.query(by, |view| list_enrollments(view, &request)).unwrap();
+        let answer = world.ask(by, &ListEnrollmentsRequest { contains: contains.into(), ..cs101() }).unwrap();
         answer.enrollments.into_iter().map(|it| it.person.unwrap().username).collect::<Vec<_>>()
     };
     assert_eq!(found("ines", "TOM"), ["tom"]);
@@ -247,16 +211,8 @@ fn former_student_reads_only_own_work() {
     let mut class = Class::new();
     let (hw1, ada) = (class.assignment("hw1", 10, |_| {}), class.ada.clone());
     class.submission(&hw1, &ada, 1, false);
-    let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
     let ask = |class: &mut Class, who: &str| {
-        let request = v1::CreateThreadRequest {
-            course: "cs101".into(),
-            title: format!("{who} asks"),
-            body: "Why?".into(),
-            visibility: ThreadVisibility::Course.into(),
-            ..Default::default()
-        };
-        class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).map(drop)
+        class.by(who).create_thread(&format!("{who} asks"), "Why?", ThreadVisibility::Course).map(drop)
     };
     for who in ["ada", "bob"] {
         ask(&mut class, who).unwrap();
@@ -264,16 +220,13 @@ fn former_student_reads_only_own_work() {
     change(&mut class.world, "ines", "ada", None, Some(EnrollmentState::Deleted)).unwrap();
 
     let left = v1::ListCoursesRequest { left: true, ..Default::default() };
-    let left = |who: &str| class.world.query(who, |view| courses::list_courses(view, &left)).unwrap().courses;
+    let left = |who: &str| class.ask(who, &left).unwrap().courses;
     assert_eq!((&*left("ada")[0].slug, left("bob")), ("cs101", vec![]));
-    let work = v1::ListAttemptsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
-    assert_eq!(class.world.query("ada", |view| attempts::list_attempts(view, &work)).unwrap().attempts.len(), 1);
-    let questions = v1::ListThreadsRequest { course: course.clone(), ..Default::default() };
-    let questions = class.world.query("ada", |view| threads::list_threads(view, &questions)).unwrap().threads;
+    assert_eq!(class.view_of("ada").attempts("hw1").unwrap().attempts.len(), 1);
+    let questions = class.view_of("ada").threads().unwrap();
     assert_eq!(questions.iter().map(|thread| &*thread.title).collect::<Vec<_>>(), ["ada asks"]);
 
-    let request = v1::GetAssignmentRequest { course, assignment };
-    let read = class.world.query("ada", |view| assignments::get_assignment(view, &request));
+    let read = class.ask("ada", &v1::GetAssignmentRequest { ..on("hw1") });
     assert_eq!(read.unwrap_err(), "NOT_FOUND");
     assert_eq!(listed(&class.world, "ada"), Err("NOT_FOUND".into()));
     assert_eq!(ask(&mut class, "ada"), Err("NOT_FOUND".into()));

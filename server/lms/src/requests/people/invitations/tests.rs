@@ -1,30 +1,20 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::Class;
-use crate::requests::course::home;
+use crate::fixture::{Class, RunResult, cs101};
 
 fn invite(class: &mut Class, user: &str) {
-    let request = v1::EnrollRequest {
-        course: "cs101".into(),
-        user: user.into(),
-        r#type: EnrollmentType::Student.into(),
-        invite: true,
-        ..Default::default()
-    };
-    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(request)).unwrap();
+    let request =
+        v1::EnrollRequest { user: user.into(), r#type: EnrollmentType::Student.into(), invite: true, ..cs101() };
+    class.send("ines", request).unwrap();
 }
 
-fn answer(class: &mut Class, who: &str, accept: bool) -> std::result::Result<EnrollmentState, String> {
-    let request = v1::AnswerInvitationRequest { course: "cs101".into(), accept };
-    let answered: v1::AnswerInvitationResponse = class.world.run(who, Body::AnswerInvitation(request))?;
-    Ok(answered.state())
+fn answer(class: &mut Class, who: &str, accept: bool) -> RunResult<EnrollmentState> {
+    Ok(class.send(who, v1::AnswerInvitationRequest { accept, ..cs101() })?.state())
 }
 
 /// Returns two lists: the courses that a user can open, and the courses that the user can't open. The second list
 /// includes the enrolment state for each course.
 fn courses(class: &Class, who: &str) -> (Vec<String>, Vec<(String, EnrollmentState)>) {
-    let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of(who).home().unwrap();
     let open = home.courses.into_iter().map(|course| course.slug).collect();
     (open, home.closed.iter().map(|course| (course.slug.clone(), course.state())).collect())
 }
@@ -58,13 +48,7 @@ fn invitation_is_hidden_until_course_is_published() {
 #[test]
 fn course_is_listed_as_closed_for_inactive_member() {
     let mut class = Class::new();
-    let request = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: "ada".into(),
-        state: Some(EnrollmentState::Inactive.into()),
-        ..Default::default()
-    };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+    class.by("ines").set_enrollment_state("ada", EnrollmentState::Inactive).unwrap();
     assert_eq!(courses(&class, "ada"), (vec![], vec![("cs101".into(), EnrollmentState::Inactive)]));
     assert_eq!(answer(&mut class, "ada", true).unwrap_err(), "NOT_FOUND");
 }

@@ -1,46 +1,31 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::AccountRights;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-
-type Result<T, E = String> = std::result::Result<T, E>;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 
 fn hash(code: u8) -> Vec<u8> {
     vec![code; HASH_BYTES]
 }
 
 /// Creates a join code for section A that is valid for an hour.
-fn create_code(class: &mut Class, who: &str, code: u8, max_uses: u32) -> Result<v1::JoinCode> {
+fn create_code(class: &mut Class, who: &str, code: u8, max_uses: u32) -> RunResult<v1::JoinCode> {
     let request = v1::CreateJoinCodeRequest {
-        course: "cs101".into(),
         section: "A".into(),
         label: "first lecture".into(),
         expires_at_ms: class.world.now_ms + HOUR_MS,
         max_uses,
+        ..cs101()
     };
-    let body = Body::SetJoinCode(SetJoinCode { request: Some(request), code_hash: hash(code) });
-    let response: v1::CreateJoinCodeResponse = class.world.run(who, body)?;
-    Ok(response.join_code.unwrap())
+    Ok(class.send(who, SetJoinCode { request: Some(request), code_hash: hash(code) })?.join_code.unwrap())
 }
 
-fn join(class: &mut Class, who: &str, code: u8) -> Result<v1::JoinCourseResponse> {
-    class.world.run(who, Body::JoinByCode(JoinByCode { code_hash: hash(code) }))
+fn join(class: &mut Class, who: &str, code: u8) -> RunResult<v1::JoinCourseResponse> {
+    class.send(who, JoinByCode { code_hash: hash(code) })
 }
 
 fn enrollment(class: &Class, who: &str) -> Option<EnrollmentRecord> {
     let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
     enrollment::find(&class.world.store, &class.course_id, &user_id).unwrap()
-}
-
-fn set_state(class: &mut Class, who: &str, state: EnrollmentState) {
-    let request = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: who.into(),
-        state: Some(state.into()),
-        ..Default::default()
-    };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
 }
 
 #[test]
@@ -57,10 +42,10 @@ fn code_enrolls_student_in_its_section() {
     assert_eq!(join(&mut class, "ada", 1).unwrap_err(), "DUPLICATE_NAME", "she is in another section");
     assert_eq!(join(&mut class, "tom", 1).unwrap_err(), "DUPLICATE_NAME", "a TA can't join as a student");
     assert_eq!(enrollment(&class, "tom").unwrap().r#type(), EnrollmentType::Ta);
-    let list = v1::ListJoinCodesRequest { course: "cs101".into(), ..Default::default() };
-    let listed = class.world.query("ines", |view| list_join_codes(view, &list)).unwrap().join_codes;
+    let list = v1::ListJoinCodesRequest { ..cs101() };
+    let listed = class.ask("ines", &list).unwrap().join_codes;
     assert_eq!(listed[0].uses, 1, "repeated and rejected joins don't count as uses");
-    assert_eq!(class.world.query("tom", |view| list_join_codes(view, &list)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.ask("tom", &list).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
@@ -70,14 +55,13 @@ fn section_of_invitation_wins_over_section_of_code() {
     create_code(&mut class, "ines", 1, 0).unwrap();
     for (user, invited_to, expected_section) in [("eve", "B", "B"), ("new", "", "A")] {
         let request = v1::EnrollRequest {
-            course: "cs101".into(),
             user: user.into(),
             r#type: EnrollmentType::Student.into(),
             section: invited_to.into(),
             invite: true,
-            ..Default::default()
+            ..cs101()
         };
-        class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(request)).unwrap();
+        class.send("ines", request).unwrap();
         let joined = join(&mut class, user, 1).unwrap();
         assert_eq!(joined.section, expected_section);
         assert_eq!(join(&mut class, user, 1).unwrap(), joined, "joining is idempotent");
@@ -96,9 +80,9 @@ fn unusable_codes_get_the_same_refusal() {
     assert_eq!(join(&mut class, "new1", 1).unwrap_err(), "BAD_CREDENTIALS", "used up");
     create_code(&mut class, "ines", 2, 0).unwrap();
     join(&mut class, "new1", 2).unwrap();
-    let revoke = v1::RevokeJoinCodeRequest { course: "cs101".into(), number: 2 };
+    let revoke = v1::RevokeJoinCodeRequest { number: 2, ..cs101() };
     for _ in 0..2 {
-        class.world.run::<v1::RevokeJoinCodeResponse>("ines", Body::RevokeJoinCode(revoke.clone())).unwrap();
+        class.send("ines", revoke.clone()).unwrap();
     }
     assert_eq!(join(&mut class, "new2", 2).unwrap_err(), "BAD_CREDENTIALS", "revoked");
     create_code(&mut class, "ines", 3, 0).unwrap();
@@ -114,17 +98,11 @@ fn removed_student_cannot_rejoin_by_code() {
     let mut class = Class::new();
     create_code(&mut class, "ines", 1, 0).unwrap();
     for state in [EnrollmentState::Deleted, EnrollmentState::Inactive, EnrollmentState::Completed] {
-        set_state(&mut class, "bob", EnrollmentState::Active);
-        set_state(&mut class, "bob", state);
+        class.by("ines").set_enrollment_state("bob", EnrollmentState::Active).unwrap();
+        class.by("ines").set_enrollment_state("bob", state).unwrap();
         assert_eq!(join(&mut class, "bob", 1).unwrap_err(), "WRONG_STATE", "{state:?}");
         if state == EnrollmentState::Deleted {
-            let request = v1::EnrollRequest {
-                course: "cs101".into(),
-                user: "bob".into(),
-                r#type: EnrollmentType::Student.into(),
-                ..Default::default()
-            };
-            class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(request)).unwrap();
+            class.by("ines").enroll("bob", EnrollmentType::Student).unwrap();
         }
     }
 }

@@ -1,9 +1,10 @@
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{Advance, Outcome, Refusal, outcome};
-use lectern_proto::v1::{AccountRights, UpdateUserRequest, UpdateUserResponse, UserState};
+use lectern_proto::v1::{AccountRights, UpdateUserRequest, UserState};
 use prost::Message;
 
 use super::*;
+use crate::fixture::cs101;
 use crate::store::lookup;
 use crate::store::tables::Table;
 use crate::testing::World;
@@ -22,17 +23,12 @@ fn world() -> World {
     }
     // The first command always stores the time. Run one now, so that tests can assert that a refused command changes no
     // table.
-    world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    world.send("", Advance::default()).unwrap();
     world
 }
 
 fn roster(enrollments: &str, users: &str) -> ImportRosterRequest {
-    ImportRosterRequest {
-        course: "cs101".into(),
-        enrollments_csv: enrollments.into(),
-        users_csv: users.into(),
-        ..ImportRosterRequest::default()
-    }
+    ImportRosterRequest { enrollments_csv: enrollments.into(), users_csv: users.into(), ..cs101() }
 }
 
 fn import(world: &mut World, request: &ImportRosterRequest) -> Result<ImportRosterResponse, Refusal> {
@@ -115,8 +111,8 @@ fn importing_again_changes_nothing() {
 fn suspended_account_does_not_block_import() {
     let mut world = world();
     let state = Some(UserState::Suspended.into());
-    let suspend = UpdateUserRequest { user: "ada".into(), state, ..UpdateUserRequest::default() };
-    world.run::<UpdateUserResponse>("root", Body::UpdateUser(suspend)).unwrap();
+    let suspend = UpdateUserRequest { user: "ada".into(), state, ..Default::default() };
+    world.send("root", suspend).unwrap();
     let request = roster(ROSTER, USERS);
     let response = import(&mut world, &request).unwrap();
     assert_eq!((response.enrolled, response.unchanged), (2, 1), "ada's enrolment is unchanged");
@@ -243,23 +239,23 @@ fn removing_last_instructor_requires_replacement() {
 fn imports_require_instructor_or_admin() {
     let mut world = world();
     for (username, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("", "NOT_SIGNED_IN")] {
-        let refused = world.run::<ImportRosterResponse>(username, Body::ImportRoster(roster(ROSTER, USERS)));
+        let refused = world.send(username, roster(ROSTER, USERS));
         assert_eq!(refused.unwrap_err(), reason, "{username}");
     }
-    let request = ImportUsersRequest { csv: USERS.into(), ..ImportUsersRequest::default() };
-    assert_eq!(world.run::<ImportUsersResponse>("ines", Body::ImportUsers(request.clone())), Err("WRONG_ROLE".into()));
+    let request = ImportUsersRequest { csv: USERS.into(), ..Default::default() };
+    assert_eq!(world.send("ines", request.clone()), Err("WRONG_ROLE".into()));
     assert_eq!(world.query("ines", |view| preview_users(view, &request)).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
 fn user_import_matches_its_preview() {
     let mut world = world();
-    let request = ImportUsersRequest { csv: USERS.into(), ..ImportUsersRequest::default() };
+    let request = ImportUsersRequest { csv: USERS.into(), ..Default::default() };
     let preview = world.query("root", |view| preview_users(view, &request)).unwrap();
-    let response: ImportUsersResponse = world.run("root", Body::ImportUsers(request.clone())).unwrap();
+    let response = world.send("root", request.clone()).unwrap();
     assert_eq!(response, preview);
     assert_eq!((response.created, response.unchanged), (3, 1));
-    let again: ImportUsersResponse = world.run("root", Body::ImportUsers(request)).unwrap();
+    let again = world.send("root", request).unwrap();
     assert_eq!((again.created, again.unchanged), (0, 4));
 }
 
@@ -268,8 +264,7 @@ fn preview_command_changes_nothing() {
     let mut world = world();
     let before = world.store.clone();
     import(&mut world, &ImportRosterRequest { preview: true, ..roster(ROSTER, USERS) }).unwrap();
-    let request = ImportUsersRequest { csv: USERS.into(), preview: true, ..ImportUsersRequest::default() };
-    world.run::<ImportUsersResponse>("root", Body::ImportUsers(request)).unwrap();
+    world.send("root", ImportUsersRequest { csv: USERS.into(), preview: true, ..Default::default() }).unwrap();
     let (before, after) = (before.len(Table::Users), world.store.len(Table::Users));
     assert_eq!(before, after);
 }
@@ -382,8 +377,7 @@ fn limited_ta_sees_student_who_is_in_several_sections() {
     let rows =
         "user_id,role,section_id,limit_section_privileges\nada,student,Lecture,\nada,student,Lab,\ntom,ta,Lab,true\n";
     import(&mut world, &partial_roster(rows, "")).unwrap();
-    let list = lectern_proto::v1::ListEnrollmentsRequest { course: "cs101".into(), ..Default::default() };
-    let visible = world.query("tom", |view| enrollments::list_enrollments(view, &list)).unwrap().enrollments;
+    let visible = world.ask("tom", &lectern_proto::v1::ListEnrollmentsRequest { ..cs101() }).unwrap().enrollments;
     let ada = visible.iter().find(|it| it.person.as_ref().unwrap().username == "ada").unwrap();
     assert_eq!((&*ada.section, &ada.more_sections[..]), ("Lecture", &["Lab".to_owned()][..]));
     import(&mut world, &roster("user_id,role,section_id\nada,student,Lecture\n", "")).unwrap();
@@ -411,8 +405,7 @@ fn gradebook_uses_imported_surnames() {
         assert!(csv(&world).contains(name), "{name}: {}", csv(&world));
     }
     let sortable_name = Some("Márquez, Gabriel".into());
-    let update = UpdateUserRequest { user: "gabo".into(), sortable_name, ..UpdateUserRequest::default() };
-    world.run::<lectern_proto::v1::UpdateUserResponse>("root", Body::UpdateUser(update)).unwrap();
+    world.send("root", UpdateUserRequest { user: "gabo".into(), sortable_name, ..Default::default() }).unwrap();
     assert!(csv(&world).contains("\"Márquez, Gabriel\""));
 }
 

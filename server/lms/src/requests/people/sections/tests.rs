@@ -1,36 +1,27 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 
-type TestResult<T> = std::result::Result<T, String>;
-
-fn create(class: &mut Class, who: &str, name: &str) -> TestResult<v1::Section> {
-    let request = v1::CreateSectionRequest { course: "cs101".into(), name: name.into() };
-    let response: v1::CreateSectionResponse = class.world.run(who, Body::CreateSection(request))?;
-    Ok(response.section.unwrap())
+fn create(class: &mut Class, who: &str, name: &str) -> RunResult<v1::Section> {
+    Ok(class.send(who, v1::CreateSectionRequest { name: name.into(), ..cs101() })?.section.unwrap())
 }
 
-fn delete(class: &mut Class, section: &str) -> TestResult<v1::DeleteSectionResponse> {
-    let request = v1::DeleteSectionRequest { course: "cs101".into(), section: section.into() };
-    class.world.run("ines", Body::DeleteSection(request))
+fn delete(class: &mut Class, section: &str) -> RunResult<v1::DeleteSectionResponse> {
+    class.send("ines", v1::DeleteSectionRequest { section: section.into(), ..cs101() })
 }
 
-fn listed(class: &Class, who: &str) -> TestResult<Vec<(String, u32)>> {
-    let request = v1::ListSectionsRequest { course: "cs101".into() };
-    let sections = class.world.query(who, |view| list_sections(view, &request))?.sections;
+fn listed(class: &Class, who: &str) -> RunResult<Vec<(String, u32)>> {
+    let sections = class.ask(who, &v1::ListSectionsRequest { ..cs101() })?.sections;
     Ok(sections.into_iter().map(|section| (section.name, section.students)).collect())
 }
 
 fn join(class: &mut Class, user: &str, section: &str, only: Option<&str>) {
     let request = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
         user: user.into(),
         section: Some(section.into()),
         only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
-        ..v1::UpdateEnrollmentRequest::default()
+        ..cs101()
     };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+    class.send("ines", request).unwrap();
 }
 
 #[test]
@@ -59,16 +50,14 @@ fn only_unused_section_can_be_deleted() {
     join(&mut class, "ada", "A", None);
     let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 2 * HOUR_MS) };
     let mut dates = v1::SetOverrideRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         section: "B".into(),
         settings: Some(v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() }),
-        ..v1::SetOverrideRequest::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(dates.clone())).unwrap();
+    class.send("ines", dates.clone()).unwrap();
     assert_eq!(delete(&mut class, "B").unwrap_err(), "WRONG_STATE", "hw1 has an override for the section");
     (dates.settings, dates.base_revision) = (None, 1);
-    class.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(dates)).unwrap();
+    class.send("ines", dates).unwrap();
     delete(&mut class, "B").unwrap();
     assert_eq!(listed(&class, "ines").unwrap(), [("A".to_owned(), 1)]);
     assert_eq!(delete(&mut class, "B").unwrap_err(), "NOT_FOUND");

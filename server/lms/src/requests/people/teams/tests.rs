@@ -1,28 +1,16 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{self, AccountRights, EnrollmentType, OverriddenDate, OverrideSettings};
+use lectern_proto::v1::{self, OverriddenDate, OverrideSettings};
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::grade;
-use crate::requests::course::home;
-use crate::requests::coursework::{assignments, attempts, drafts, files};
-use crate::requests::grading::audit;
+use crate::requests::coursework::files;
 use crate::requests::people::teams::import::preview_teams;
-use crate::requests::people::teams::sets::list_teams;
 use crate::store::lookup;
-
-type Result<T, E = String> = std::result::Result<T, E>;
-
-fn course() -> String {
-    "cs101".into()
-}
 
 /// Returns a class whose `hw1` uses the team set `labs`. Ada and Bob are in team Alpha, and Carl has no team.
 fn class() -> Class {
     let mut class = Class::new();
-    let carl = class.world.person("carl", AccountRights::default());
-    let course_id = class.course_id.clone();
-    class.world.enroll(&course_id, &carl, EnrollmentType::Student);
+    class.add_student("carl");
     class.team_up();
     let due_at_ms = class.world.now_ms + HOUR_MS;
     let created = create_assignment(&mut class, "hw1", "labs", due_at_ms);
@@ -40,17 +28,10 @@ fn create_assignment(class: &mut Class, slug: &str, team_set: &str, due_at_ms: i
         published: true,
         ..Default::default()
     };
-    let request = v1::CreateAssignmentRequest {
-        course: course(),
-        slug: slug.into(),
-        settings: Some(settings),
-        ..Default::default()
-    };
-    let created: v1::CreateAssignmentResponse = class.world.run("ines", Body::CreateAssignment(request)).unwrap();
-    created.assignment.unwrap()
+    class.by("ines").create_assignment(slug, settings).unwrap().assignment.unwrap()
 }
 
-fn set_team(class: &mut Class, who: &str, team: &str, members: &[&str]) -> Result<v1::Team> {
+fn set_team(class: &mut Class, who: &str, team: &str, members: &[&str]) -> RunResult<v1::Team> {
     set_team_at_revision(class, who, team, members, None)
 }
 
@@ -60,26 +41,23 @@ fn set_team_at_revision(
     team: &str,
     members: &[&str],
     base_revision: Option<u64>,
-) -> Result<v1::Team> {
+) -> RunResult<v1::Team> {
     let request = v1::SetTeamRequest {
-        course: course(),
         team_set: "labs".into(),
         team: team.into(),
         members: members.iter().map(|name| (*name).to_owned()).collect(),
         base_revision,
-        lower: false,
+        ..cs101()
     };
-    Ok(class.world.run::<v1::SetTeamResponse>(who, Body::SetTeam(request))?.team.unwrap())
+    Ok(class.send(who, request)?.team.unwrap())
 }
 
-fn submit(class: &mut Class, who: &str, text: &str) -> Result<v1::Submission> {
+fn submit(class: &mut Class, who: &str, text: &str) -> RunResult<v1::Submission> {
     Ok(class.submit(who, "hw1", text, "")?.submission.unwrap())
 }
 
-fn get_submission(class: &Class, who: &str, user: &str) -> Result<v1::GetSubmissionResponse> {
-    let request =
-        v1::GetSubmissionRequest { course: course(), assignment: "hw1".into(), user: user.into(), attempt: 0 };
-    class.world.query(who, |view| attempts::get_submission(view, &request))
+fn get_submission(class: &Class, who: &str, user: &str) -> RunResult<v1::GetSubmissionResponse> {
+    class.view_of(who).submission_of("hw1", user)
 }
 
 /// Grades `user` on `hw1`, and returns the usernames of the teammates who also got the grade.
@@ -89,17 +67,14 @@ fn grade(class: &mut Class, user: &str, score: i64, change: impl FnOnce(&mut v1:
     let id = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
     let before = grade::grade(&class.world.store, &id, &user_id).unwrap();
     let mut request = v1::SetGradeRequest {
-        course: course(),
-        assignment: "hw1".into(),
         user: user.into(),
         score: score * POINT,
         attempt: attempts,
         base_revision: before.map_or(0, |before| before.revision),
-        ..Default::default()
+        ..on("hw1")
     };
     change(&mut request);
-    let set: v1::SetGradeResponse = class.world.run("ines", Body::SetGrade(request)).unwrap();
-    set.also.into_iter().map(|person| person.username).collect()
+    class.send("ines", request).unwrap().also.into_iter().map(|person| person.username).collect()
 }
 
 fn score(class: &Class, who: &str) -> Option<i64> {
@@ -148,8 +123,8 @@ fn team_grade_can_be_overridden_per_member() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
     let waiting = |class: &Class| {
-        let request = v1::ListSubmissionsRequest { course: course(), needs_grading: true, ..Default::default() };
-        let queue = class.world.query("ines", |view| attempts::list_submissions(view, &request)).unwrap().submissions;
+        let request = v1::ListSubmissionsRequest { needs_grading: true, ..cs101() };
+        let queue = class.ask("ines", &request).unwrap().submissions;
         queue.into_iter().map(|row| row.submitter.unwrap().username).collect::<Vec<_>>()
     };
     assert_eq!(waiting(&class), ["ada"], "a team is queued for grading once");
@@ -167,13 +142,7 @@ fn team_grade_can_be_overridden_per_member() {
 fn rubric_scores_and_comments_are_shared_by_members() {
     let mut class = class();
     let criterion = v1::Criterion { key: "all".into(), title: "All".into(), points: 10 * POINT, ..Default::default() };
-    let rubric = v1::SetRubricRequest {
-        course: course(),
-        assignment: "hw1".into(),
-        criteria: vec![criterion],
-        ..Default::default()
-    };
-    class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(rubric)).unwrap();
+    class.send("ines", v1::SetRubricRequest { criteria: vec![criterion], ..on("hw1") }).unwrap();
     submit(&mut class, "ada", "our words").unwrap();
     for (user, base_revision, points) in [("ada", 0, 8), ("bob", 1, 6)] {
         let mark = v1::MarkChange {
@@ -182,27 +151,13 @@ fn rubric_scores_and_comments_are_shared_by_members() {
             points: Some(points * POINT),
             ..Default::default()
         };
-        let request = v1::SetMarksRequest {
-            course: course(),
-            assignment: "hw1".into(),
-            user: user.into(),
-            attempt: 1,
-            marks: vec![mark],
-            ..Default::default()
-        };
-        class.world.run::<v1::SetMarksResponse>("ines", Body::SetMarks(request)).unwrap();
+        let request = v1::SetMarksRequest { user: user.into(), attempt: 1, marks: vec![mark], ..on("hw1") };
+        class.send("ines", request).unwrap();
         assert_eq!((score(&class, "ada"), score(&class, "bob")), (Some(points), Some(points)));
     }
-    let comment = v1::CommentOnLineRequest {
-        course: course(),
-        assignment: "hw1".into(),
-        user: "bob".into(),
-        attempt: 1,
-        line: 1,
-        text: "Whose?".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::CommentOnLineResponse>("ines", Body::CommentOnLine(comment)).unwrap();
+    let comment =
+        v1::CommentOnLineRequest { user: "bob".into(), attempt: 1, line: 1, text: "Whose?".into(), ..on("hw1") };
+    class.send("ines", comment).unwrap();
     for who in ["ada", "bob"] {
         assert_eq!(get_submission(&class, who, "").unwrap().submission.unwrap().line_comments.len(), 1, "{who}");
     }
@@ -227,11 +182,9 @@ fn attempts_belong_to_members_at_submission_time() {
     assert_eq!(text_and_attempts("ada"), ("second".into(), 2));
     assert_eq!(text_and_attempts("carl"), ("second".into(), 2), "attempts are numbered per team");
     assert_eq!(text_and_attempts("bob"), ("first".into(), 1));
-    let choose =
-        v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
-    let refused = class.world.run::<v1::ChooseAttemptResponse>("carl", Body::ChooseAttempt(choose.clone()));
+    let refused = class.by("carl").choose_attempt("hw1", 1);
     assert_eq!(refused.unwrap_err(), "NOT_FOUND");
-    class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
+    class.by("ada").choose_attempt("hw1", 1).unwrap();
     assert_eq!(get_submission(&class, "bob", "").unwrap().counted.unwrap().attempt, 1);
     assert_eq!(grade(&mut class, "ada", 6, |_| {}), ["bob"], "the grade goes to the members at submission time");
 }
@@ -243,9 +196,7 @@ fn former_member_is_graded_separately() {
     submit(&mut class, "ada", "first").unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
     submit(&mut class, "carl", "second").unwrap();
-    let choose =
-        v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
-    class.world.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose)).unwrap();
+    class.by("bob").choose_attempt("hw1", 1).unwrap();
     assert_eq!(get_submission(&class, "ada", "").unwrap().counted.unwrap().attempt, 2);
     assert_eq!(grade(&mut class, "ada", 9, |_| {}), ["carl"]);
     assert_eq!(grade(&mut class, "bob", 5, |_| {}), [""; 0], "a different attempt counts for ada");
@@ -258,18 +209,11 @@ fn chosen_attempt_counts_for_all_members() {
     for text in ["first", "second"] {
         submit(&mut class, "ada", text).unwrap();
     }
-    let choose = |attempt| {
-        Body::ChooseAttempt(v1::ChooseAttemptRequest {
-            course: course(),
-            assignment: "hw1".into(),
-            attempt,
-            ..Default::default()
-        })
-    };
+    let choose = |attempt| v1::ChooseAttemptRequest { attempt, ..on("hw1") };
     let counted = |class: &Class, who: &str| get_submission(class, who, "").unwrap().counted.unwrap().attempt;
-    class.world.run::<v1::ChooseAttemptResponse>("bob", choose(1)).unwrap();
+    class.send("bob", choose(1)).unwrap();
     assert_eq!((counted(&class, "ada"), counted(&class, "bob")), (1, 1));
-    class.world.run::<v1::ChooseAttemptResponse>("ada", choose(0)).unwrap();
+    class.send("ada", choose(0)).unwrap();
     assert_eq!((counted(&class, "ada"), counted(&class, "bob")), (2, 2));
 }
 
@@ -321,9 +265,7 @@ fn team_extension_excludes_earlier_solo_work() {
 }
 
 fn due_at_ms(class: &Class, who: &str) -> Option<i64> {
-    let request = v1::GetAssignmentRequest { course: course(), assignment: "hw1".into() };
-    let read = class.world.query(who, |view| assignments::get_assignment(view, &request)).unwrap();
-    read.assignment.unwrap().mine.unwrap().due_at_ms
+    class.view_of(who).assignment("hw1").unwrap().mine.unwrap().due_at_ms
 }
 
 #[test]
@@ -355,16 +297,11 @@ fn finished_student_keeps_no_extension() {
 #[test]
 fn students_cannot_leave_during_shared_extension() {
     let mut class = class();
-    let sign_up = v1::UpdateTeamSetRequest {
-        course: course(),
-        team_set: "labs".into(),
-        max_size: None,
-        self_sign_up: Some(true),
-    };
-    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(sign_up)).unwrap();
+    let sign_up =
+        v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size: None, self_sign_up: Some(true), ..cs101() };
+    class.send("ines", sign_up).unwrap();
     let leave = |class: &mut Class, who: &str| {
-        let request = v1::LeaveTeamRequest { course: course(), team_set: "labs".into() };
-        class.world.run::<v1::LeaveTeamResponse>(who, Body::LeaveTeam(request)).map(|_| ())
+        class.send(who, v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() }).map(|_| ())
     };
     class.world.now_ms += 3 * HOUR_MS;
     extend(&mut class, "ada");
@@ -415,8 +352,8 @@ fn new_partner_replaces_no_finished_work() {
 fn late_submission_ends_assignment_for_whole_team() {
     let mut class = class();
     let is_over = |class: &Class| {
-        let request = v1::GetAssignmentRequest { course: course(), assignment: "hw1".into() };
-        let get = |who: &str| class.world.query(who, |view| assignments::get_assignment(view, &request)).unwrap();
+        let request = v1::GetAssignmentRequest { ..on("hw1") };
+        let get = |who: &str| class.ask(who, &request).unwrap();
         ["ada", "bob", "carl"].map(|who| get(who).assignment.unwrap().mine.unwrap().over)
     };
     class.world.now_ms += 2 * HOUR_MS;
@@ -443,18 +380,13 @@ fn request_late_work(class: &mut Class, who: &str) -> String {
     class.submit(who, "hw1", &format!("by {who}"), "").unwrap().extension_request.unwrap().request_id
 }
 
-fn accept(class: &mut Class, request_id: String) {
-    let accept = v1::DecideExtensionRequestRequest { course: course(), request_id, accept: true, ..Default::default() };
-    class.world.run::<v1::DecideExtensionRequestResponse>("ines", Body::DecideExtensionRequest(accept)).unwrap();
-}
-
 #[test]
 fn late_work_belongs_to_members_as_of_the_request() {
     let mut class = class_after_closing();
     let request_ids = ["carl", "ada"].map(|who| request_late_work(&mut class, who));
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
     for request_id in request_ids {
-        accept(&mut class, request_id);
+        class.by("ines").accept_late_work(request_id).unwrap();
     }
     let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
     assert_eq!(texts, ["by ada", "by ada", "by carl"]);
@@ -467,7 +399,7 @@ fn accepted_work_ignores_new_members_extension() {
     let date = Some(OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.set_override("hw1", "carl", OverrideSettings { due: date, lock: date, ..Default::default() });
     set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
-    accept(&mut class, request_id);
+    class.by("ines").accept_late_work(request_id).unwrap();
     assert!(get_submission(&class, "ada", "").unwrap().submission.unwrap().late);
 }
 
@@ -480,7 +412,7 @@ fn former_member_keeps_newer_solo_submission() {
     class.world.now_ms += HOUR_MS;
     let alone = request_late_work(&mut class, "bob");
     for request_id in [alone, ours] {
-        accept(&mut class, request_id);
+        class.by("ines").accept_late_work(request_id).unwrap();
     }
     let texts = ["ada", "bob"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
     assert_eq!(texts, ["by ada", "by bob"]);
@@ -499,9 +431,7 @@ fn attempt_limit_applies_to_whole_team() {
 
 /// Saves a draft of `hw1` that is not based on any earlier revision.
 fn save_draft(class: &mut Class, who: &str, text: &str) -> v1::SaveDraftResponse {
-    let (course, assignment, text) = (course(), "hw1".into(), text.into());
-    let request = v1::SaveDraftRequest { course, assignment, text, ..Default::default() };
-    class.world.run(who, Body::SaveDraft(request)).unwrap()
+    class.by(who).save_draft("hw1", text).unwrap()
 }
 
 #[test]
@@ -511,8 +441,7 @@ fn own_draft_stays_readable_after_joining_team() {
     save_draft(&mut class, "ada", "We think");
     set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
     let read = |who: &str, own: bool| {
-        let request = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), revision: 0, own };
-        let draft = class.world.query(who, |view| drafts::get_draft(view, &request))?.draft.unwrap();
+        let draft = class.ask(who, &v1::GetDraftRequest { revision: 0, own, ..on("hw1") })?.draft.unwrap();
         Ok::<_, String>((draft.text, draft.own_revision))
     };
     assert_eq!(read("carl", false), Ok(("We think".into(), 1)));
@@ -528,12 +457,12 @@ fn team_draft_is_shared_with_members_only() {
     assert_eq!(class.world.events.len(), 2, "both members are notified");
     let second = save_draft(&mut class, "bob", "We think so");
     assert_eq!(second.conflicting_revision, Some(1), "concurrent drafts conflict");
-    let request = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), revision: 0, own: false };
-    let read = |who: &str| class.world.query(who, |view| drafts::get_draft(view, &request)).map(|it| it.draft.unwrap());
+    let request = v1::GetDraftRequest { revision: 0, ..on("hw1") };
+    let read = |who: &str| class.ask(who, &request).map(|it| it.draft.unwrap());
     let draft = read("ada").unwrap();
     assert_eq!((&*draft.text, draft.writer.unwrap().username), ("We think so", "bob".into()));
     assert_eq!(read("carl").unwrap_err(), "NOT_FOUND");
-    let home = class.world.query("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of("ada").home().unwrap();
     assert!(home.due[0].has_draft);
 }
 
@@ -541,21 +470,16 @@ fn team_draft_is_shared_with_members_only() {
 fn self_sign_up_ends_when_work_starts() {
     let mut class = class();
     let join = |class: &mut Class, who: &str, team: &str| {
-        let request = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: team.into() };
-        Ok::<_, String>(class.world.run::<v1::JoinTeamResponse>(who, Body::JoinTeam(request))?.team.unwrap())
+        let request = v1::JoinTeamRequest { team_set: "labs".into(), team: team.into(), ..cs101() };
+        Ok::<_, String>(class.send(who, request)?.team.unwrap())
     };
     let leave = |class: &mut Class, who: &str| {
-        let request = v1::LeaveTeamRequest { course: course(), team_set: "labs".into() };
-        class.world.run::<v1::LeaveTeamResponse>(who, Body::LeaveTeam(request)).map(|_| ())
+        class.send(who, v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() }).map(|_| ())
     };
     assert_eq!(join(&mut class, "carl", "Alpha").unwrap_err(), "WRONG_STATE", "only staff can assign these teams");
-    let request = v1::UpdateTeamSetRequest {
-        course: course(),
-        team_set: "labs".into(),
-        max_size: Some(2),
-        self_sign_up: Some(true),
-    };
-    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(request)).unwrap();
+    let request =
+        v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size: Some(2), self_sign_up: Some(true), ..cs101() };
+    class.send("ines", request).unwrap();
     assert_eq!(join(&mut class, "carl", "alpha").unwrap_err(), "TOO_MANY");
     assert_eq!(join(&mut class, "carl", "Beta").unwrap().members.len(), 1);
     leave(&mut class, "bob").unwrap();
@@ -570,16 +494,15 @@ fn self_sign_up_ends_when_work_starts() {
 fn draft_allows_joining_but_not_leaving() {
     let mut class = class();
     let (max_size, self_sign_up) = (Some(4), Some(true));
-    let sign_up = v1::UpdateTeamSetRequest { course: course(), team_set: "labs".into(), max_size, self_sign_up };
-    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(sign_up)).unwrap();
+    let sign_up = v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size, self_sign_up, ..cs101() };
+    class.send("ines", sign_up).unwrap();
     let join = |class: &mut Class| {
-        let request = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: "Alpha".into() };
-        class.world.run::<v1::JoinTeamResponse>("carl", Body::JoinTeam(request)).map(|_| ())
+        class.send("carl", v1::JoinTeamRequest { team_set: "labs".into(), team: "Alpha".into(), ..cs101() }).map(|_| ())
     };
     save_draft(&mut class, "ada", "We think");
     join(&mut class).unwrap();
-    let leave = v1::LeaveTeamRequest { course: course(), team_set: "labs".into() };
-    assert_eq!(class.world.run::<v1::LeaveTeamResponse>("carl", Body::LeaveTeam(leave)).unwrap_err(), "WRONG_STATE");
+    let leave = v1::LeaveTeamRequest { team_set: "labs".into(), ..cs101() };
+    assert_eq!(class.send("carl", leave).unwrap_err(), "WRONG_STATE");
     set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap();
     submit(&mut class, "ada", "our words").unwrap();
     save_draft(&mut class, "ada", "We still think");
@@ -590,16 +513,14 @@ fn draft_allows_joining_but_not_leaving() {
 fn team_size_limit_ignores_inactive_students() {
     let mut class = class();
     let (max_size, self_sign_up) = (Some(2), Some(true));
-    let sign_up = v1::UpdateTeamSetRequest { course: course(), team_set: "labs".into(), max_size, self_sign_up };
-    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(sign_up)).unwrap();
-    let request = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: "Alpha".into() };
-    let join = |class: &mut Class| {
-        class.world.run::<v1::JoinTeamResponse>("carl", Body::JoinTeam(request.clone())).map(|_| ())
-    };
+    let sign_up = v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size, self_sign_up, ..cs101() };
+    class.send("ines", sign_up).unwrap();
+    let request = v1::JoinTeamRequest { team_set: "labs".into(), team: "Alpha".into(), ..cs101() };
+    let join = |class: &mut Class| class.send("carl", request.clone()).map(|_| ());
     assert_eq!(join(&mut class), Err("TOO_MANY".into()));
     let state = Some(v1::EnrollmentState::Inactive.into());
-    let leave = v1::UpdateEnrollmentRequest { course: course(), user: "bob".into(), state, ..Default::default() };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
+    let leave = v1::UpdateEnrollmentRequest { user: "bob".into(), state, ..cs101() };
+    class.send("ines", leave).unwrap();
     assert_eq!(join(&mut class), Ok(()));
 
     // An inactive student can stay in his team when staff edit the team. He can't be added to another team.
@@ -613,14 +534,13 @@ fn inactive_student_cannot_read_team_draft() {
     let mut class = class();
     save_draft(&mut class, "bob", "We think");
     let state = Some(v1::EnrollmentState::Inactive.into());
-    let leave = v1::UpdateEnrollmentRequest { course: course(), user: "bob".into(), state, ..Default::default() };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
+    let leave = v1::UpdateEnrollmentRequest { user: "bob".into(), state, ..cs101() };
+    class.send("ines", leave).unwrap();
     save_draft(&mut class, "ada", "I think otherwise");
-    let latest = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), ..Default::default() };
-    assert_eq!(class.world.query("bob", |view| drafts::get_draft(view, &latest)).unwrap_err(), "NOT_FOUND");
-    let all = v1::ListDraftRevisionsRequest { course: course(), assignment: "hw1".into(), ..Default::default() };
-    let revisions =
-        |who: &str| class.world.query(who, |view| drafts::list_draft_revisions(view, &all)).unwrap().revisions;
+    let latest = v1::GetDraftRequest { ..on("hw1") };
+    assert_eq!(class.ask("bob", &latest).unwrap_err(), "NOT_FOUND");
+    let all = v1::ListDraftRevisionsRequest { ..on("hw1") };
+    let revisions = |who: &str| class.ask(who, &all).unwrap().revisions;
     assert_eq!((revisions("ada").len(), revisions("bob").len()), (2, 0));
 }
 
@@ -628,16 +548,12 @@ fn inactive_student_cannot_read_team_draft() {
 #[test]
 fn set_team_rejects_stale_revision() {
     let mut class = class();
-    let request = v1::UpdateTeamSetRequest {
-        course: course(),
-        team_set: "labs".into(),
-        max_size: None,
-        self_sign_up: Some(true),
-    };
-    class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(request)).unwrap();
+    let request =
+        v1::UpdateTeamSetRequest { team_set: "labs".into(), max_size: None, self_sign_up: Some(true), ..cs101() };
+    class.send("ines", request).unwrap();
     let old_revision = set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap().revision;
-    let join = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: "Alpha".into() };
-    let joined = class.world.run::<v1::JoinTeamResponse>("carl", Body::JoinTeam(join)).unwrap().team.unwrap();
+    let join = v1::JoinTeamRequest { team_set: "labs".into(), team: "Alpha".into(), ..cs101() };
+    let joined = class.send("carl", join).unwrap().team.unwrap();
     for revision in [0, old_revision] {
         let refused = set_team_at_revision(&mut class, "ines", "Alpha", &["ada"], Some(revision));
         assert_eq!(refused.unwrap_err(), "STALE_REVISION");
@@ -650,22 +566,19 @@ fn set_team_rejects_stale_revision() {
 #[test]
 fn unassigned_students_get_balanced_random_teams() {
     let mut class = class();
-    let course_id = class.course_id.clone();
     for number in 0..9 {
-        let user_id = class.world.person(&format!("s{number}"), AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&format!("s{number}"));
     }
-    let draw = |size| Body::DrawTeams(v1::DrawTeamsRequest { course: course(), team_set: "labs".into(), size });
-    assert_eq!(class.world.run::<v1::DrawTeamsResponse>("ines", draw(0)).unwrap_err(), "INVALID_ARGUMENT");
-    assert_eq!(class.world.run::<v1::DrawTeamsResponse>("ada", draw(4)).unwrap_err(), "WRONG_ROLE");
-    let drawn: v1::DrawTeamsResponse = class.world.run("ines", draw(4)).unwrap();
+    let draw = |size| v1::DrawTeamsRequest { team_set: "labs".into(), size, ..cs101() };
+    assert_eq!(class.send("ines", draw(0)).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(class.send("ada", draw(4)).unwrap_err(), "WRONG_ROLE");
+    let drawn = class.send("ines", draw(4)).unwrap();
     assert_eq!((drawn.teams, drawn.students), (3, 10));
-    let request = v1::ListTeamsRequest { course: course(), team_set: "labs".into(), ..Default::default() };
-    let teams = class.world.query("ada", |view| list_teams(view, &request)).unwrap().teams;
+    let teams = class.ask("ada", &v1::ListTeamsRequest { team_set: "labs".into(), ..cs101() }).unwrap().teams;
     let mut sizes: Vec<usize> = teams.iter().map(|team| team.members.len()).collect();
     sizes.sort_unstable();
     assert_eq!(sizes, [2, 3, 3, 4]);
-    let again: v1::DrawTeamsResponse = class.world.run("ines", draw(4)).unwrap();
+    let again = class.send("ines", draw(4)).unwrap();
     assert_eq!((again.teams, again.students), (0, 0));
 }
 
@@ -674,23 +587,22 @@ fn import_matches_preview() {
     let mut class = class();
     let csv = "team,user_id\nBeta,sis-ada\nBeta,sis-carl\nAlpha,bob\n";
     let import = |csv: &str, preview| v1::ImportTeamsRequest {
-        course: course(),
         team_set: "labs".into(),
         csv: csv.as_bytes().to_vec(),
         preview,
-        ..Default::default()
+        ..cs101()
     };
     let preview = class.world.query("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
     let messages: Vec<_> = preview.rows.iter().map(|row| &*row.message).collect();
     assert_eq!(messages, ["moves from Alpha to Beta", "joins Beta", "is in Alpha"]);
-    let done: v1::ImportTeamsResponse = class.world.run("ines", Body::ImportTeams(import(csv, false))).unwrap();
+    let done = class.send("ines", import(csv, false)).unwrap();
     assert_eq!(done, preview);
     let again = class.world.query("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
     assert_eq!((again.moved, again.unchanged), (0, 3));
     let two_people = import("team,user_id,login_id\nAlpha,sis-ada,carl\n", false);
-    assert_eq!(class.world.run::<()>("ines", Body::ImportTeams(two_people)).unwrap_err(), "BAD_ROWS");
+    assert_eq!(class.send("ines", two_people).unwrap_err(), "BAD_ROWS");
     let bad = "team,user_id\nBeta,nobody\n,sis-ada\nBeta,sis-bob\nAlpha,bob\n";
-    let refused = class.world.run::<v1::ImportTeamsResponse>("ines", Body::ImportTeams(import(bad, false)));
+    let refused = class.send("ines", import(bad, false));
     assert_eq!(refused.unwrap_err(), "BAD_ROWS");
 }
 
@@ -699,29 +611,19 @@ fn import_matches_preview() {
 fn limited_ta_grades_whole_team_but_sees_only_own_members() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
-    let change = |user: &str, section: Option<&str>, only: Option<&str>| {
-        Body::UpdateEnrollment(v1::UpdateEnrollmentRequest {
-            course: course(),
-            user: user.into(),
-            section: section.map(str::to_owned),
-            only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
-            ..Default::default()
-        })
+    let change = |user: &str, section: Option<&str>, only: Option<&str>| v1::UpdateEnrollmentRequest {
+        user: user.into(),
+        section: section.map(str::to_owned),
+        only_sections: only.map(|name| v1::SectionLimit { sections: vec![name.into()] }),
+        ..cs101()
     };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", change("ada", Some("A"), None)).unwrap();
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", change("tom", None, Some("A"))).unwrap();
+    class.send("ines", change("ada", Some("A"), None)).unwrap();
+    class.send("ines", change("tom", None, Some("A"))).unwrap();
     assert_eq!(set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap_err(), "WRONG_ROLE");
     let submission = get_submission(&class, "tom", "ada").unwrap().submission.unwrap();
     assert_eq!(submission.team.unwrap().members.len(), 1, "bob is no longer listed as a member");
-    let request = v1::SetGradeRequest {
-        course: course(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: POINT,
-        attempt: 1,
-        ..Default::default()
-    };
-    let set: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(request)).unwrap();
+    let request = v1::SetGradeRequest { user: "ada".into(), score: POINT, attempt: 1, ..on("hw1") };
+    let set = class.send("tom", request).unwrap();
     assert_eq!(set.also, []);
     assert_eq!(score(&class, "bob").unwrap(), score(&class, "ada").unwrap());
 }
@@ -731,32 +633,20 @@ fn limited_ta_grades_whole_team_but_sees_only_own_members() {
 #[test]
 fn rejects_unsafe_team_set_changes() {
     let mut class = class();
-    let delete = v1::DeleteTeamSetRequest { course: course(), team_set: "labs".into() };
-    let refused = class.world.run::<v1::DeleteTeamSetResponse>("ines", Body::DeleteTeamSet(delete.clone()));
+    let delete = v1::DeleteTeamSetRequest { team_set: "labs".into(), ..cs101() };
+    let refused = class.send("ines", delete.clone());
     assert_eq!(refused.unwrap_err(), "WRONG_STATE");
     let change = |class: &mut Class, team_set: &str| {
-        let request = v1::GetAssignmentRequest { course: course(), assignment: "hw1".into() };
-        let current = class
-            .world
-            .query("ines", |view| crate::requests::coursework::assignments::get_assignment(view, &request))
-            .unwrap();
-        let current = current.assignment.unwrap();
+        let current = class.view_of("ines").assignment("hw1").unwrap();
         let settings = v1::AssignmentSettings { team_set: team_set.into(), ..current.settings.unwrap() };
-        let request = v1::UpdateAssignmentRequest {
-            course: course(),
-            assignment: "hw1".into(),
-            settings: Some(settings),
-            revision: current.revision,
-            ..Default::default()
-        };
-        class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).map(|_| ())
+        let request = v1::UpdateAssignmentRequest { settings: Some(settings), revision: current.revision, ..on("hw1") };
+        class.send("ines", request).map(|_| ())
     };
     change(&mut class, "").unwrap();
     submit(&mut class, "ada", "alone").unwrap();
     assert_eq!(get_submission(&class, "bob", "").unwrap_err(), "NOT_FOUND");
     assert_eq!(change(&mut class, "labs").unwrap_err(), "WRONG_STATE");
-    class.world.run::<v1::DeleteTeamSetResponse>("ines", Body::DeleteTeamSet(delete)).unwrap();
-    let request = v1::ListAuditRequest { course: course(), ..Default::default() };
-    let audit = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    class.send("ines", delete).unwrap();
+    let audit = class.view_of("ines").audit().unwrap();
     assert!(audit.iter().any(|entry| entry.action == "team.set" && entry.after == "ada, bob"));
 }

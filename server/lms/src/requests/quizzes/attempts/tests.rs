@@ -8,7 +8,8 @@ use lectern_proto::{
 };
 use prost::Message;
 
-use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, TestResult, add_items, chosen, item, settings, single, typed};
+use crate::fixture::{cs101, on};
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add_items, chosen, item, settings, single, typed};
 use crate::store::memory::MemoryStore;
 use crate::store::overlay::Overlay;
 use crate::store::{Rows, Store, StoreResult};
@@ -87,8 +88,8 @@ fn attempt_keeps_original_question_version() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     let content = Some(ItemContent { prompt: "Another?".into(), ..item(v1::ItemKind::Choice) });
-    let change = v1::UpdateItemRequest { course: "cs101".into(), number: 1, content, version: 1 };
-    exam.class.world.run::<v1::UpdateItemResponse>("tom", Body::UpdateItem(change)).unwrap();
+    let change = v1::UpdateItemRequest { number: 1, content, version: 1, ..cs101() };
+    exam.class.send("tom", change).unwrap();
     assert_eq!(exam.attempt("ada", "", 1).unwrap().questions[0].prompt, item(v1::ItemKind::Choice).prompt);
     exam.start("bob").unwrap();
     assert_eq!(exam.attempt("bob", "", 1).unwrap().questions[0].prompt, "Another?");
@@ -142,7 +143,7 @@ fn question_bank_is_scanned_once_for_multiple_pools() {
     let entry = QuizEntry { pool: Some(pool), points: POINT, ..QuizEntry::default() };
     exam.set(settings(vec![entry; 4])).unwrap();
     let world = &mut exam.class.world;
-    let request = v1::StartQuizAttemptRequest { course: "cs101".into(), assignment: "q1".into(), ..Default::default() };
+    let request = v1::StartQuizAttemptRequest { ..on("q1") };
     let command = Command {
         version: 1,
         stamped_at_ms: world.now_ms,
@@ -190,17 +191,9 @@ fn access_code_is_required_only_for_new_attempt() {
 #[test]
 fn cannot_submit_directly_or_choose_attempt_for_quiz() {
     let mut exam = Exam::new();
-    let submit = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        text: "my work".into(),
-        ..v1::SubmitRequest::default()
-    };
-    let refused: TestResult<v1::SubmitResponse> = exam.class.world.run("ada", Body::Submit(submit));
+    let refused = exam.class.by("ada").submit("q1", "my work");
     assert_eq!(refused, Err("WRONG_TYPE".into()));
     exam.take("ada", &[]);
-    let choose =
-        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt: 1, ..Default::default() };
-    let refused: TestResult<v1::ChooseAttemptResponse> = exam.class.world.run("ada", Body::ChooseAttempt(choose));
+    let refused = exam.class.by("ada").choose_attempt("q1", 1);
     assert_eq!(refused, Err("WRONG_TYPE".into()));
 }

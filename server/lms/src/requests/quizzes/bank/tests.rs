@@ -2,7 +2,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::ItemOption;
 
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101};
 use crate::requests::quizzes::fixture::{KINDS, add_items, item};
 
 fn class() -> Class {
@@ -13,14 +13,12 @@ fn class() -> Class {
 }
 
 fn list(class: &Class, request: v1::ListItemsRequest) -> Vec<u32> {
-    let request = v1::ListItemsRequest { course: "cs101".into(), ..request };
-    let items = class.world.query("tom", |view| list_items(view, &request)).unwrap().items;
+    let items = class.ask("tom", &v1::ListItemsRequest { course: "cs101".into(), ..request }).unwrap().items;
     items.into_iter().map(|item| item.number).collect()
 }
 
-fn get(class: &Class, number: u32, version: u32) -> std::result::Result<v1::Item, String> {
-    let request = v1::GetItemRequest { course: "cs101".into(), number, version };
-    class.world.query("tom", |view| get_item(view, &request)).map(|got| got.item.unwrap())
+fn get(class: &Class, number: u32, version: u32) -> RunResult<v1::Item> {
+    class.ask("tom", &v1::GetItemRequest { number, version, ..cs101() }).map(|got| got.item.unwrap())
 }
 
 #[test]
@@ -46,11 +44,11 @@ fn update_keeps_older_versions() {
     let mut class = class();
     let change = |prompt: &str, version: u32| {
         let content = Some(ItemContent { prompt: prompt.into(), ..item(ItemKind::Choice) });
-        Body::UpdateItem(v1::UpdateItemRequest { course: "cs101".into(), number: 1, content, version })
+        v1::UpdateItemRequest { number: 1, content, version, ..cs101() }
     };
-    let changed: v1::UpdateItemResponse = class.world.run("tom", change("Another?", 1)).unwrap();
+    let changed = class.send("tom", change("Another?", 1)).unwrap();
     assert_eq!(changed.version, 2);
-    let stale: std::result::Result<v1::UpdateItemResponse, String> = class.world.run("ines", change("Mine?", 1));
+    let stale = class.send("ines", change("Mine?", 1));
     assert_eq!(stale, Err("STALE_REVISION".into()));
     assert_eq!(get(&class, 1, 0).unwrap().content.unwrap().prompt, "Another?");
     assert_eq!(get(&class, 1, 1).unwrap().content.unwrap().prompt, item(ItemKind::Choice).prompt);
@@ -63,8 +61,7 @@ fn question_can_be_archived_and_restored() {
     for (archived, expected_active, expected_archived) in
         [(true, vec![1, 3, 4, 5], vec![2]), (false, vec![1, 2, 3, 4, 5], vec![])]
     {
-        let request = v1::ArchiveItemRequest { course: "cs101".into(), number: 2, archived };
-        class.world.run::<v1::ArchiveItemResponse>("tom", Body::ArchiveItem(request)).unwrap();
+        class.send("tom", v1::ArchiveItemRequest { number: 2, archived, ..cs101() }).unwrap();
         assert_eq!(list(&class, v1::ListItemsRequest::default()), expected_active);
         assert_eq!(list(&class, v1::ListItemsRequest { archived: true, ..Default::default() }), expected_archived);
     }
@@ -98,7 +95,7 @@ fn creating_questions_reports_every_invalid_one() {
         empty,
         numeric_with_wildcards,
     ];
-    let request = v1::CreateItemsRequest { course: "cs101".into(), items: bad, drafted: false };
+    let request = v1::CreateItemsRequest { items: bad, drafted: false, ..cs101() };
     let refusal = class.world.expect_refusal("tom", Body::CreateItems(request));
     let lines: Vec<u64> = refusal.rows.iter().map(|row| row.line).collect();
     assert_eq!((refusal.reason.as_str(), lines), ("BAD_ROWS", vec![1, 3, 4, 5, 6, 7]));
@@ -113,8 +110,8 @@ fn preview_matches_stored_question() {
         accepted: vec!["  Ada   Lovelace".into(), "ada lovelace".into()],
         ..item(ItemKind::ShortText)
     };
-    let request = v1::CheckItemsRequest { course: "cs101".into(), items: vec![unnormalized.clone()] };
-    let preview = class.world.query("tom", |view| check_items(view, &request)).unwrap().items;
+    let preview =
+        class.ask("tom", &v1::CheckItemsRequest { items: vec![unnormalized.clone()], ..cs101() }).unwrap().items;
     let number = add_items(&mut class, vec![unnormalized]).unwrap().first_number;
     assert_eq!(get(&class, number, 0).unwrap().content.as_ref(), preview.first());
     assert_eq!((&*preview[0].topics, preview[0].accepted.len()), (&["loops".to_owned()][..], 1));
@@ -123,13 +120,10 @@ fn preview_matches_stored_question() {
 #[test]
 fn students_cannot_access_question_bank() {
     let mut class = class();
-    let request =
-        v1::CreateItemsRequest { course: "cs101".into(), items: vec![item(ItemKind::Choice)], drafted: false };
-    let refused: std::result::Result<v1::CreateItemsResponse, String> =
-        class.world.run("ada", Body::CreateItems(request));
+    let request = v1::CreateItemsRequest { items: vec![item(ItemKind::Choice)], drafted: false, ..cs101() };
+    let refused: RunResult<v1::CreateItemsResponse> = class.send("ada", request);
     assert_eq!(refused, Err("WRONG_ROLE".into()));
-    let request = v1::ListItemsRequest { course: "cs101".into(), ..Default::default() };
-    assert_eq!(class.world.query("ada", |view| list_items(view, &request)), Err("WRONG_ROLE".into()));
+    assert_eq!(class.ask("ada", &v1::ListItemsRequest { ..cs101() }), Err("WRONG_ROLE".into()));
 }
 
 #[test]

@@ -1,9 +1,9 @@
-use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord, command::Body};
+use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord};
 use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::checks::fixture::{CheckFixture, report_of, test};
-use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::keys::{NO_ID, key2, key3};
 use crate::store::tables::Table;
 use crate::store::{StoreExt, levels};
@@ -26,19 +26,17 @@ fn class() -> Class {
     class
 }
 
-fn release(class: &mut Class, who: &str, items: &[u32]) -> TestResult<v1::ReleaseItemsResponse> {
-    let request = v1::ReleaseItemsRequest { course: "cs101".into(), items: items.to_vec(), withdraw: false };
-    class.world.run(who, Body::ReleaseItems(request))
+fn release(class: &mut Class, who: &str, items: &[u32]) -> RunResult<v1::ReleaseItemsResponse> {
+    class.send(who, v1::ReleaseItemsRequest { items: items.to_vec(), withdraw: false, ..cs101() })
 }
 
-fn next(class: &mut Class, who: &str, topic: &str) -> TestResult<v1::PracticeQuestion> {
-    let request = v1::PractiseRequest { course: "cs101".into(), topic: topic.into() };
-    let done: TestResult<v1::PractiseResponse> = class.world.run(who, Body::Practise(request));
+fn next(class: &mut Class, who: &str, topic: &str) -> RunResult<v1::PracticeQuestion> {
+    let done = class.send(who, v1::PractiseRequest { topic: topic.into(), ..cs101() });
     done.map(|done| done.question.unwrap())
 }
 
-fn answer(class: &mut Class, who: &str, number: u32, answer: Option<Answer>) -> TestResult<v1::AnswerPracticeResponse> {
-    class.world.run(who, Body::AnswerPractice(v1::AnswerPracticeRequest { course: "cs101".into(), number, answer }))
+fn answer(class: &mut Class, who: &str, number: u32, answer: Option<Answer>) -> RunResult<v1::AnswerPracticeResponse> {
+    class.send(who, v1::AnswerPracticeRequest { number, answer, ..cs101() })
 }
 
 /// Returns the correct answer if `right` is true, otherwise a wrong one.
@@ -53,20 +51,12 @@ fn practise(class: &mut Class, who: &str, right: bool) -> v1::AnswerPracticeResp
     answer(class, who, question.number, Some(pick(&question, right))).unwrap()
 }
 
-fn mastery(class: &Class, who: &str, user: &str) -> TestResult<Vec<TopicMastery>> {
-    let request = v1::ListMasteryRequest { course: "cs101".into(), user: user.into(), ..Default::default() };
-    class
-        .world
-        .query(who, |view| crate::requests::quizzes::practice::views::list_mastery(view, &request))
-        .map(|answer| answer.topics)
+fn mastery(class: &Class, who: &str, user: &str) -> RunResult<Vec<TopicMastery>> {
+    class.ask(who, &v1::ListMasteryRequest { user: user.into(), ..cs101() }).map(|answer| answer.topics)
 }
 
-fn topic_map(class: &Class, who: &str) -> TestResult<Vec<v1::TopicStanding>> {
-    let request = v1::GetTopicMapRequest { course: "cs101".into() };
-    class
-        .world
-        .query(who, |view| crate::requests::quizzes::practice::views::get_topic_map(view, &request))
-        .map(|answer| answer.topics)
+fn topic_map(class: &Class, who: &str) -> RunResult<Vec<v1::TopicStanding>> {
+    class.ask(who, &v1::GetTopicMapRequest { ..cs101() }).map(|answer| answer.topics)
 }
 
 #[test]
@@ -130,13 +120,7 @@ fn quiz_questions_are_withheld_until_quiz_closes() {
 fn reports_the_newest_quiz_that_withholds_a_question() {
     let mut exam = Exam::new();
     exam.class.assignment("q2", 0, |it| it.submission_types = vec![v1::SubmissionType::Quiz.into()]);
-    let request = v1::SetQuizRequest {
-        course: "cs101".into(),
-        assignment: "q2".into(),
-        settings: Some(settings(vec![single(1)])),
-        ..v1::SetQuizRequest::default()
-    };
-    exam.class.world.run::<v1::SetQuizResponse>("tom", Body::SetQuiz(request)).unwrap();
+    exam.class.send("tom", v1::SetQuizRequest { settings: Some(settings(vec![single(1)])), ..on("q2") }).unwrap();
     let released = release(&mut exam.class, "tom", &[1, 2]).unwrap();
     let quiz_slugs: Vec<&str> = released.held_back.iter().map(|held| &*held.assignment_slug).collect();
     assert_eq!(quiz_slugs, ["q2", "q1"]);
@@ -259,16 +243,14 @@ fn practice_is_blocked_during_exam() {
 #[test]
 fn drafted_question_needs_approval_before_release() {
     let mut class = Class::new();
-    let request = v1::CreateItemsRequest { course: "cs101".into(), items: items(1, "loops"), drafted: true };
-    class.world.run::<v1::CreateItemsResponse>("tom", Body::CreateItems(request)).unwrap();
+    class.send("tom", v1::CreateItemsRequest { items: items(1, "loops"), drafted: true, ..cs101() }).unwrap();
     assert_eq!(release(&mut class, "tom", &[1]).unwrap_err(), "WRONG_STATE");
     let listed = |class: &Class, drafted: bool| {
-        let request = v1::ListItemsRequest { course: "cs101".into(), drafted, ..Default::default() };
-        class.world.query("tom", |view| crate::requests::quizzes::bank::list_items(view, &request)).unwrap().items.len()
+        class.ask("tom", &v1::ListItemsRequest { drafted, ..cs101() }).unwrap().items.len()
     };
     assert_eq!((listed(&class, true), listed(&class, false)), (1, 0));
-    let approve = v1::ArchiveItemRequest { course: "cs101".into(), number: 1, archived: false };
-    class.world.run::<v1::ArchiveItemResponse>("tom", Body::ArchiveItem(approve)).unwrap();
+    let approve = v1::ArchiveItemRequest { number: 1, archived: false, ..cs101() };
+    class.send("tom", approve).unwrap();
     assert_eq!((listed(&class, true), listed(&class, false)), (0, 1));
     release(&mut class, "tom", &[1]).unwrap();
     assert!(next(&mut class, "ada", "").is_ok());
@@ -307,9 +289,8 @@ fn essays_are_excluded_from_practice() {
     add_items(&mut class, vec![item(ItemKind::Choice), item(ItemKind::Essay)]).unwrap();
     assert_eq!(release(&mut class, "tom", &[2]).unwrap_err(), "WRONG_TYPE");
     release(&mut class, "tom", &[1]).unwrap();
-    let content = Some(item(ItemKind::Essay));
-    let request = v1::UpdateItemRequest { course: "cs101".into(), number: 1, content, version: 1 };
-    class.world.run::<v1::UpdateItemResponse>("tom", Body::UpdateItem(request)).unwrap();
+    let request = v1::UpdateItemRequest { number: 1, content: Some(item(ItemKind::Essay)), version: 1, ..cs101() };
+    class.send("tom", request).unwrap();
     assert_eq!(next(&mut class, "ada", "").unwrap_err(), "NOTHING_TO_PRACTISE");
 }
 
@@ -348,27 +329,19 @@ fn practice_falls_back_to_easiest_harder_question() {
     assert_eq!((second.difficulty, second.no_harder), (3, false));
 }
 
-fn grade(class: &mut Class, user: &str, points: i64) {
-    let (course, assignment, score) = ("cs101".into(), "hw1".into(), points * lectern_proto::POINT);
-    let request = v1::SetGradeRequest { course, assignment, user: user.into(), score, ..Default::default() };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
-}
-
 /// Returns a class with posted grades on loops: 1 of 10 points for Ada, and 10 for Bob.
 fn graded_class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.topics = vec!["loops".into()]);
-    grade(&mut class, "ada", 1);
-    grade(&mut class, "bob", 10);
+    class.by("ines").grade("hw1", "ada", 1).unwrap();
+    class.by("ines").grade("hw1", "bob", 10).unwrap();
     assert_eq!(mastery(&class, "ada", "").unwrap(), [], "the grade is not posted");
-    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+    class.by("ines").post_grades("hw1").unwrap();
     class
 }
 
 fn first_page(class: &Class, who: &str, page_size: u32) -> v1::ListMasteryResponse {
-    let request = v1::ListMasteryRequest { course: "cs101".into(), page_size, ..Default::default() };
-    class.world.query(who, |view| super::views::list_mastery(view, &request)).unwrap()
+    class.ask(who, &v1::ListMasteryRequest { page_size, ..cs101() }).unwrap()
 }
 
 #[test]
@@ -407,13 +380,8 @@ fn coursework_topics_are_paged() {
     let mut class = graded_class();
     class.change_settings("hw1", |settings| settings.topics = vec!["loops".into(), "lists".into()]);
     let first = first_page(&class, "ada", 1);
-    let request = v1::ListMasteryRequest {
-        course: "cs101".into(),
-        page_size: 1,
-        page_token: first.next_page_token,
-        ..Default::default()
-    };
-    let second = class.world.query("ada", |view| super::views::list_mastery(view, &request)).unwrap();
+    let request = v1::ListMasteryRequest { page_size: 1, page_token: first.next_page_token, ..cs101() };
+    let second = class.ask("ada", &request).unwrap();
     assert_eq!([&*first.topics[0].topic, &*second.topics[0].topic, &*second.next_page_token], ["lists", "loops", ""]);
 }
 
@@ -442,12 +410,12 @@ fn only_visible_test_results_count() {
 fn practice_keeps_chosen_explanation_style() {
     let mut class = class();
     let style = v1::ExplanationStyle::Questions;
-    let set = Body::SetExplanationStyle(v1::SetExplanationStyleRequest { course: "cs101".into(), style: style.into() });
-    class.world.run::<v1::SetExplanationStyleResponse>("ada", set.clone()).unwrap();
+    let set = v1::SetExplanationStyleRequest { style: style.into(), ..cs101() };
+    class.send("ada", set.clone()).unwrap();
     practise(&mut class, "ada", true);
     assert_eq!(first_page(&class, "ada", 0).chosen_style(), style);
     assert_eq!(first_page(&class, "bob", 0).chosen_style(), v1::ExplanationStyle::Unspecified);
-    assert_eq!(class.world.run::<v1::SetExplanationStyleResponse>("tom", set).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.send("tom", set).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]

@@ -1,10 +1,8 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, Answer, ExamineeSelection, ExamineeState, KeepScore, QuizSettings};
 
-use super::list_examinees;
-use crate::fixture::HOUR_MS;
-use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, TestResult, settings, single};
+use crate::fixture::{HOUR_MS, RunResult, on};
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, settings, single};
 use crate::store::keys::key3;
 use crate::store::{StoreExt, tables};
 
@@ -23,24 +21,18 @@ fn option(number: u32) -> Answer {
     Answer { chosen: vec![number], ..Answer::default() }
 }
 
-fn add_time(exam: &mut Exam, who: &str, selection: ExamineeSelection, minutes: u32) -> TestResult<Vec<v1::Examinee>> {
-    let (course, assignment, selection) = ("cs101".into(), "q1".into(), Some(selection));
-    let request =
-        v1::AddQuizTimeRequest { course, assignment, selection, seconds: minutes * 60, reason: String::new() };
-    exam.class.world.run::<v1::AddQuizTimeResponse>(who, Body::AddQuizTime(request)).map(|it| it.examinees)
+fn add_time(exam: &mut Exam, who: &str, selection: ExamineeSelection, minutes: u32) -> RunResult<Vec<v1::Examinee>> {
+    let request = v1::AddQuizTimeRequest { selection: Some(selection), seconds: minutes * 60, ..on("q1") };
+    exam.class.send(who, request).map(|it| it.examinees)
 }
 
-fn reopen(exam: &mut Exam, selection: ExamineeSelection, minutes: u32) -> TestResult<Vec<v1::Examinee>> {
-    let (course, assignment, selection) = ("cs101".into(), "q1".into(), Some(selection));
-    let request =
-        v1::ReopenQuizAttemptsRequest { course, assignment, selection, seconds: minutes * 60, reason: String::new() };
-    let response = exam.class.world.run::<v1::ReopenQuizAttemptsResponse>("tom", Body::ReopenQuizAttempts(request));
-    response.map(|it| it.examinees)
+fn reopen(exam: &mut Exam, selection: ExamineeSelection, minutes: u32) -> RunResult<Vec<v1::Examinee>> {
+    let request = v1::ReopenQuizAttemptsRequest { selection: Some(selection), seconds: minutes * 60, ..on("q1") };
+    exam.class.send("tom", request).map(|it| it.examinees)
 }
 
-fn list(exam: &Exam, who: &str) -> TestResult<Vec<v1::Examinee>> {
-    let request = v1::ListExamineesRequest { course: "cs101".into(), assignment: "q1".into(), ..Default::default() };
-    exam.class.world.query(who, |view| list_examinees(view, &request)).map(|it| it.examinees)
+fn list(exam: &Exam, who: &str) -> RunResult<Vec<v1::Examinee>> {
+    exam.class.ask(who, &v1::ListExamineesRequest { ..on("q1") }).map(|it| it.examinees)
 }
 
 fn is_late(exam: &Exam, attempt: u32) -> bool {

@@ -1,13 +1,13 @@
-use lectern_proto::internal::v1::{AuditRecord, QuizAttemptRecord, command::Body};
+use lectern_proto::internal::v1::{AuditRecord, QuizAttemptRecord};
 use lectern_proto::{
     POINT,
     v1::{ItemContent, change_grades_request::What},
 };
 
+use crate::fixture::{RunResult, cs101, on};
 use crate::records::assignment_counts;
 use crate::records::quizzes::regrade::translate_position;
-use crate::requests::grading::audit;
-use crate::requests::quizzes::fixture::{Exam, TestResult, chosen, item};
+use crate::requests::quizzes::fixture::{Exam, chosen, item};
 use crate::store::tables::Table;
 
 use super::*;
@@ -18,16 +18,15 @@ fn regrade(
     item: u32,
     rule: RegradeRule,
     options: &[u32],
-) -> TestResult<v1::RegradeItemResponse> {
+) -> RunResult<v1::RegradeItemResponse> {
     let regrade = ItemRegrade { item, rule: rule.into(), options: options.to_vec(), ..ItemRegrade::default() };
     let request = v1::RegradeItemRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
         regrade: Some(regrade),
         reason: "the question could be read in two ways".into(),
         lower: true,
+        ..on("q1")
     };
-    exam.class.world.run(who, Body::RegradeItem(request))
+    exam.class.send(who, request)
 }
 
 /// Returns an exam with two submitted attempts. On question 1, Ada chose option 1 (wrong) and Bob chose option 2
@@ -65,8 +64,7 @@ fn regrade_applies_to_same_option_in_every_question_version() {
     let mut exam = exam();
     let mut content = item(ItemKind::Choice);
     content.options.swap(0, 1);
-    let request = v1::UpdateItemRequest { course: "cs101".into(), number: 1, version: 1, content: Some(content) };
-    exam.class.world.run::<v1::UpdateItemResponse>("tom", Body::UpdateItem(request)).unwrap();
+    exam.class.send("tom", v1::UpdateItemRequest { number: 1, version: 1, content: Some(content), ..cs101() }).unwrap();
     assert_eq!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[2]).unwrap().changed, 1);
     assert_eq!(scores(&exam), [4, 4], "the regrade follows the reordered option");
 }
@@ -108,8 +106,7 @@ fn curved_grades_are_flagged_for_review_after_regrade() {
 fn regrade_and_changed_scores_are_audited() {
     let mut exam = exam();
     regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
-    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let entries = exam.class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = exam.class.view_of("ines").audit().unwrap();
     assert_eq!((entries[0].action.as_str(), entries[0].after.as_str()), ("quiz.scores", "ada attempt 1: 2 to 4"));
     assert_eq!(entries[0].reason, "ines regraded question 1: the question could be read in two ways");
     assert_eq!((entries[1].action.as_str(), entries[1].after.as_str()), ("quiz.regrade", "option 1 is also right"));
@@ -121,14 +118,13 @@ fn erased_admin_is_removed_from_regrade_audit() {
     exam.class.world.person("zora", v1::AccountRights::default());
     let set_admin = |exam: &mut Exam, admin| {
         let rights = Some(v1::AccountRights { admin, ..v1::AccountRights::default() });
-        let request = v1::UpdateUserRequest { user: "zora".into(), rights, ..v1::UpdateUserRequest::default() };
-        exam.class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(request)).unwrap();
+        exam.class.send("root", v1::UpdateUserRequest { user: "zora".into(), rights, ..Default::default() }).unwrap();
     };
     set_admin(&mut exam, true);
     regrade(&mut exam, "zora", 1, RegradeRule::AlsoRight, &[1]).unwrap();
     set_admin(&mut exam, false);
     let request = v1::EraseUserRequest { user: "zora".into(), reason: "has left".into(), with_work: false };
-    exam.class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+    exam.class.send("root", request).unwrap();
     exam.advance_time(0);
     let trail: Vec<(_, AuditRecord)> =
         exam.class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();

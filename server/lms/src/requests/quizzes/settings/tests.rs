@@ -1,9 +1,8 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::SubmissionType;
 
 use super::*;
-use crate::requests::coursework::assignments;
+use crate::fixture::{RunResult, cs101, on};
 use crate::requests::quizzes::fixture::{Exam, item, settings, single};
 
 fn pool(draw: u32, points: i64, items: &[u32]) -> QuizEntry {
@@ -49,16 +48,8 @@ fn rejects_invalid_quiz_entries() {
 #[test]
 fn set_quiz_rejects_stale_revision() {
     let mut exam = Exam::new();
-    let request = v1::SetQuizRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        settings: Some(settings(vec![single(1)])),
-        base_revision: 1,
-        ..v1::SetQuizRequest::default()
-    };
-    let set = |exam: &mut Exam| -> std::result::Result<v1::SetQuizResponse, String> {
-        exam.class.world.run("ines", Body::SetQuiz(request.clone()))
-    };
+    let request = v1::SetQuizRequest { settings: Some(settings(vec![single(1)])), base_revision: 1, ..on("q1") };
+    let set = |exam: &mut Exam| -> RunResult<v1::SetQuizResponse> { exam.class.send("ines", request.clone()) };
     assert_eq!(set(&mut exam).unwrap().revision, 2);
     assert_eq!(set(&mut exam), Err("STALE_REVISION".into()));
 }
@@ -94,37 +85,26 @@ fn quiz_includes_attempt_limit_of_caller() {
 
 #[test]
 fn assignment_update_cannot_change_points_or_type() {
-    type UpdateResult = std::result::Result<v1::UpdateAssignmentResponse, String>;
     let mut exam = Exam::new();
-    let read = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "q1".into() };
-    let current =
-        exam.class.world.query("ines", |view| assignments::get_assignment(view, &read)).unwrap().assignment.unwrap();
+    let current = exam.class.view_of("ines").assignment("q1").unwrap();
     let update = |change: &dyn Fn(&mut v1::AssignmentSettings)| {
         let mut settings = current.settings.clone().unwrap();
         change(&mut settings);
-        Body::UpdateAssignment(v1::UpdateAssignmentRequest {
-            course: "cs101".into(),
-            assignment: "q1".into(),
-            settings: Some(settings),
-            revision: current.revision,
-            ..v1::UpdateAssignmentRequest::default()
-        })
+        v1::UpdateAssignmentRequest { settings: Some(settings), revision: current.revision, ..on("q1") }
     };
-    let more: UpdateResult = exam.class.world.run("ines", update(&|it| it.points_possible += 1));
+    let more = exam.class.send("ines", update(&|it| it.points_possible += 1));
     assert_eq!(more, Err("INVALID_ARGUMENT".into()));
     exam.start("ada").unwrap();
-    let text: UpdateResult =
-        exam.class.world.run("ines", update(&|it| it.submission_types = vec![SubmissionType::Text.into()]));
+    let text = exam.class.send("ines", update(&|it| it.submission_types = vec![SubmissionType::Text.into()]));
     assert_eq!(text, Err("WRONG_STATE".into()), "ada's attempt is in progress");
-    let title: UpdateResult = exam.class.world.run("ines", update(&|it| it.title = "Another".into()));
+    let title = exam.class.send("ines", update(&|it| it.title = "Another".into()));
     assert!(title.is_ok());
 }
 
 #[test]
 fn quiz_cannot_use_archived_question() {
     let mut exam = Exam::new();
-    let request = v1::ArchiveItemRequest { course: "cs101".into(), number: 1, archived: true };
-    exam.class.world.run::<v1::ArchiveItemResponse>("tom", Body::ArchiveItem(request)).unwrap();
+    exam.class.send("tom", v1::ArchiveItemRequest { number: 1, archived: true, ..cs101() }).unwrap();
     assert_eq!(exam.set(settings(vec![single(1)])), Err("NOT_FOUND".into()));
     let any =
         QuizEntry { pool: Some(ItemPool { draw: 5, ..ItemPool::default() }), points: POINT, ..QuizEntry::default() };

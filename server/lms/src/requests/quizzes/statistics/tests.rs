@@ -1,21 +1,18 @@
 use lectern_proto::POINT;
-use lectern_proto::v1::EnrollmentType;
 
 use super::*;
+use crate::fixture::{cs101, on};
 use crate::requests::quizzes::fixture::{Exam, chosen, typed};
 
 fn statistics(exam: &Exam) -> v1::GetItemStatisticsResponse {
-    let request = v1::GetItemStatisticsRequest { course: "cs101".into(), assignment: "q1".into() };
-    exam.class.world.query("tom", |view| get_item_statistics(view, &request)).unwrap()
+    exam.class.ask("tom", &v1::GetItemStatisticsRequest { ..on("q1") }).unwrap()
 }
 
 /// Choices are counted in the question's original option order.
 #[test]
 fn statistics_include_only_first_attempts() {
     let mut exam = Exam::new();
-    let course_id = exam.class.course_id.clone();
-    let cyd = exam.class.world.person("cyd", v1::AccountRights::default());
-    exam.class.world.enroll(&course_id, &cyd, EnrollmentType::Student);
+    exam.class.add_student("cyd");
     // Students who answer question 1 correctly also answer question 3 correctly.
     exam.take("ada", &[chosen(&[2]), chosen(&[]), typed("3.14")]);
     exam.take("bob", &[chosen(&[1]), chosen(&[]), typed("3")]);
@@ -50,8 +47,7 @@ fn discrimination_matches_point_biserial_formula() {
 #[test]
 fn students_cannot_read_statistics() {
     let exam = Exam::new();
-    let request = v1::GetItemStatisticsRequest { course: "cs101".into(), assignment: "q1".into() };
-    assert_eq!(exam.class.world.query("ada", |view| get_item_statistics(view, &request)), Err("WRONG_ROLE".into()));
+    assert_eq!(exam.class.ask("ada", &v1::GetItemStatisticsRequest { ..on("q1") }), Err("WRONG_ROLE".into()));
 }
 
 #[test]
@@ -60,17 +56,10 @@ fn statistics_leave_out_former_students() {
     exam.take("ada", &[chosen(&[2])]);
     exam.take("bob", &[chosen(&[1])]);
     let state = Some(v1::EnrollmentState::Deleted.into());
-    let request =
-        v1::UpdateEnrollmentRequest { course: "cs101".into(), user: "ada".into(), state, ..Default::default() };
+    let request = v1::UpdateEnrollmentRequest { user: "ada".into(), state, ..cs101() };
     let remove = lectern_proto::internal::v1::command::Body::UpdateEnrollment(request);
     exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", remove).unwrap();
     assert_eq!((statistics(&exam).attempts, statistics(&exam).items[0].right), (1, 0));
-    let request = v1::GetTopicMapRequest { course: "cs101".into() };
-    let topics = exam
-        .class
-        .world
-        .query("ines", |view| crate::requests::quizzes::practice::views::get_topic_map(view, &request))
-        .unwrap()
-        .topics;
+    let topics = exam.class.ask("ines", &v1::GetTopicMapRequest { ..cs101() }).unwrap().topics;
     assert!(topics.iter().all(|topic| topic.right == 0), "{topics:?}");
 }

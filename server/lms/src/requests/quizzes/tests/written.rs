@@ -1,12 +1,12 @@
 //! Tests manual grading of essay answers, from the attempt to the grade.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{
     self, CriterionMark, ItemKind, ItemRegrade, KeepScore, MarkChange, OverallChange, QuizSettings, RegradeRule,
 };
 
-use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
+use crate::fixture::{RunResult, on};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
 use crate::store::keys::key2;
 use crate::store::{StoreExt, tables};
 
@@ -28,16 +28,8 @@ fn essay(points: i64, base_revision: u64) -> MarkChange {
     }
 }
 
-fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> TestResult<v1::SetMarksResponse> {
-    let request = v1::SetMarksRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        user: "ada".into(),
-        attempt,
-        marks: marks.to_vec(),
-        ..v1::SetMarksRequest::default()
-    };
-    exam.class.world.run("tom", Body::SetMarks(request))
+fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> RunResult<v1::SetMarksResponse> {
+    exam.class.send("tom", v1::SetMarksRequest { user: "ada".into(), attempt, marks: marks.to_vec(), ..on("q1") })
 }
 
 fn needs_grading(exam: &Exam) -> bool {
@@ -74,18 +66,7 @@ fn grade_waits_for_manual_essay_score() {
 fn staff_see_prompt_with_essay_answer() {
     let mut exam = exam(KeepScore::Highest);
     exam.take("ada", &[chosen(&[2]), typed("Because it does.\nAlways.")]);
-    let request = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        user: "ada".into(),
-        ..v1::GetSubmissionRequest::default()
-    };
-    let read = |who: &str| {
-        exam.class
-            .world
-            .query(who, |view| crate::requests::coursework::attempts::get_submission(view, &request))
-            .unwrap()
-    };
+    let read = |who: &str| exam.class.view_of(who).submission_of("q1", "ada").unwrap();
     let found = read("tom");
     assert_eq!(found.submission.unwrap().text, "1. 2\n2. Because it does.\n   Always.\n");
     let marking = found.marking.unwrap();
@@ -103,16 +84,10 @@ fn blank_or_regraded_essay_needs_no_grading() {
     assert_eq!(exam.grade(&bob).unwrap().entered_score, 2 * POINT);
     exam.take("ada", &[chosen(&[2]), typed("Because.")]);
     assert!(needs_grading(&exam));
-    let regrade = |exam: &mut Exam, rule: RegradeRule, text: &str| -> TestResult<v1::RegradeItemResponse> {
+    let regrade = |exam: &mut Exam, rule: RegradeRule, text: &str| -> RunResult<v1::RegradeItemResponse> {
         let regrade = ItemRegrade { item: 6, rule: rule.into(), text: text.into(), ..ItemRegrade::default() };
-        let request = v1::RegradeItemRequest {
-            course: "cs101".into(),
-            assignment: "q1".into(),
-            regrade: Some(regrade),
-            reason: "it was unclear".into(),
-            lower: false,
-        };
-        exam.class.world.run("ines", Body::RegradeItem(request))
+        let request = v1::RegradeItemRequest { regrade: Some(regrade), reason: "it was unclear".into(), ..on("q1") };
+        exam.class.send("ines", request)
     };
     assert_eq!(regrade(&mut exam, RegradeRule::AlsoRight, "Because.").unwrap_err(), "INVALID_ARGUMENT");
     regrade(&mut exam, RegradeRule::FullPoints, "").unwrap();
@@ -150,15 +125,13 @@ fn grade_includes_overall_feedback_and_adjustment() {
     exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
     let overall = OverallChange { adjustment: POINT, feedback: "Good.".into(), ..OverallChange::default() };
     let request = v1::SetMarksRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
         user: "ada".into(),
         attempt: 1,
         marks: vec![essay(1, 0)],
         overall: Some(overall),
-        ..v1::SetMarksRequest::default()
+        ..on("q1")
     };
-    exam.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(request)).unwrap();
+    exam.class.send("tom", request).unwrap();
     let grade = exam.grade(&ada).unwrap();
     assert_eq!((grade.entered_score, &*grade.feedback), (4 * POINT, "Good."));
 }
@@ -175,12 +148,7 @@ fn mean_excludes_ungraded_attempts() {
     let mut exam = exam(KeepScore::Highest);
     exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
     exam.take("bob", &[chosen(&[2])]);
-    let request = v1::GetItemStatisticsRequest { course: "cs101".into(), assignment: "q1".into() };
-    let found = exam
-        .class
-        .world
-        .query("tom", |view| crate::requests::quizzes::statistics::get_item_statistics(view, &request))
-        .unwrap();
+    let found = exam.class.ask("tom", &v1::GetItemStatisticsRequest { ..on("q1") }).unwrap();
     assert_eq!((found.attempts, found.waits_for_marking, found.mean), (2, 1, 2 * POINT));
     assert_eq!(found.items.iter().map(|it| (it.answered, it.waits_for_marking)).collect::<Vec<_>>(), [(2, 0), (1, 1)]);
 }

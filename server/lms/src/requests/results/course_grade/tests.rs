@@ -3,14 +3,9 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{GradingPolicy, OverrideSettings, SubmissionType};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::assignments;
-use crate::requests::grading::grades;
-use crate::requests::messages::notifications;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::results::gradebook;
 use crate::store::levels;
-
-type RunResult<R> = std::result::Result<R, String>;
 
 fn policy(columns: &[(&str, &str)], rows: &[&str]) -> GradingPolicy {
     let column =
@@ -28,44 +23,21 @@ fn class() -> Class {
     class
 }
 
-fn grade(class: &mut Class, assignment: &str, score: i64) {
-    let (course, assignment, user) = ("cs101".into(), assignment.into(), "ada".into());
-    let request = v1::SetGradeRequest { course, assignment, user, score: score * POINT, ..Default::default() };
-    class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
-}
-
-fn post(class: &mut Class, assignment: &str) {
-    let request = v1::PostGradesRequest { course: "cs101".into(), assignment: assignment.into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
-}
-
 fn explain(class: &Class, who: &str, user: &str, posted_only: bool) -> RunResult<v1::ExplainCourseGradeResponse> {
-    let request = v1::ExplainCourseGradeRequest { course: "cs101".into(), user: user.into(), posted_only };
-    class.world.query(who, |view| explain_course_grade(view, &request))
+    class.ask(who, &v1::ExplainCourseGradeRequest { user: user.into(), posted_only, ..cs101() })
 }
 
 fn set_prerequisite(class: &mut Class, who: &str, formula: &str) -> RunResult<v1::UpdateAssignmentResponse> {
-    let (course, assignment) = ("cs101".to_owned(), "final".to_owned());
-    let get = v1::GetAssignmentRequest { course: course.clone(), assignment: assignment.clone() };
-    let current = class.world.query(who, |view| assignments::get_assignment(view, &get))?.assignment.unwrap();
+    let current = class.view_of(who).assignment("final")?;
     let settings = Some(v1::AssignmentSettings { prerequisite: formula.into(), ..current.settings.unwrap() });
-    let request =
-        v1::UpdateAssignmentRequest { course, assignment, settings, revision: current.revision, ..Default::default() };
-    class.world.run(who, Body::UpdateAssignment(request))
-}
-
-fn submit(class: &mut Class, who: &str) -> RunResult<v1::SubmitResponse> {
-    let (course, assignment) = ("cs101".into(), "final".into());
-    let request = v1::SubmitRequest { course, assignment, text: "An answer".into(), ..Default::default() };
-    class.world.run(who, Body::Submit(request))
+    class.send(who, v1::UpdateAssignmentRequest { settings, revision: current.revision, ..on("final") })
 }
 
 #[test]
 fn gradebook_shows_calculated_columns_and_course_result() {
     let mut class = class();
-    grade(&mut class, "mid", 70);
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    let book = class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    class.by("ines").grade("mid", "ada", 70).unwrap();
+    let book = class.view_of("ines").gradebook().unwrap();
     let ada = book.rows.iter().find(|row| row.student.as_ref().unwrap().username == "ada").unwrap();
     assert_eq!((book.calculated_columns.clone(), ada.calculated[0].value), (vec!["score".into()], Some(70 * POINT)));
     let total = ada.total.clone().unwrap();
@@ -81,7 +53,7 @@ fn gradebook_shows_calculated_columns_and_course_result() {
 #[test]
 fn students_see_only_posted_grades() {
     let mut class = class();
-    grade(&mut class, "mid", 70);
+    class.by("ines").grade("mid", "ada", 70).unwrap();
     let label = |class: &Class, who, user, posted_only| {
         explain(class, who, user, posted_only).map(|it| it.reached.unwrap().label)
     };
@@ -89,7 +61,7 @@ fn students_see_only_posted_grades() {
     assert_eq!(label(&class, "tom", "ada", false).unwrap(), "pass");
     assert_eq!(explain(&class, "tom", "ada", true), explain(&class, "ada", "", false));
     assert_eq!(label(&class, "bob", "ada", false).unwrap_err(), "WRONG_ROLE");
-    post(&mut class, "mid");
+    class.by("ines").post_grades("mid").unwrap();
     assert_eq!(label(&class, "ada", "", false).unwrap(), "pass");
 }
 
@@ -149,10 +121,10 @@ fn only_posted_grades_satisfy_prerequisite() {
     assert_eq!(set_prerequisite(&mut class, "tom", "mid >= 50").unwrap_err(), "WRONG_ROLE");
     assert_eq!(set_prerequisite(&mut class, "ines", "midterm >= 50").unwrap_err(), "INVALID_ARGUMENT");
     set_prerequisite(&mut class, "ines", "mid >= 50").unwrap();
-    grade(&mut class, "mid", 50);
-    assert_eq!(submit(&mut class, "ada").unwrap_err(), "NOT_ADMITTED");
-    post(&mut class, "mid");
-    submit(&mut class, "ada").unwrap();
+    class.by("ines").grade("mid", "ada", 50).unwrap();
+    assert_eq!(class.by("ada").submit("final", "An answer").unwrap_err(), "NOT_ADMITTED");
+    class.by("ines").post_grades("mid").unwrap();
+    class.by("ada").submit("final", "An answer").unwrap();
 }
 
 #[test]
@@ -160,13 +132,12 @@ fn staff_can_waive_prerequisite() {
     let mut class = class();
     set_prerequisite(&mut class, "ines", "mid >= 50").unwrap();
     class.set_override("final", "bob", OverrideSettings { admitted: true, ..OverrideSettings::default() });
-    submit(&mut class, "bob").unwrap();
-    let request =
-        v1::ListAdmissionsRequest { course: "cs101".into(), assignment: "final".into(), ..Default::default() };
-    let list = class.world.query("tom", |view| list_admissions(view, &request)).unwrap();
+    class.by("bob").submit("final", "An answer").unwrap();
+    let request = v1::ListAdmissionsRequest { ..on("final") };
+    let list = class.ask("tom", &request).unwrap();
     let admitted = list.students.iter().filter(|it| it.admission.as_ref().unwrap().admitted);
     assert_eq!(admitted.map(|it| &*it.student.as_ref().unwrap().username).collect::<Vec<_>>(), ["bob"]);
-    assert_eq!(class.world.query("ada", |view| list_admissions(view, &request)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.ask("ada", &request).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
@@ -175,9 +146,7 @@ fn unmet_prerequisite_blocks_quiz_attempt() {
     class.assignment("quiz", 0, |settings| {
         (settings.submission_types, settings.prerequisite) = (vec![SubmissionType::Quiz.into()], "mid >= 50".into());
     });
-    let request =
-        v1::StartQuizAttemptRequest { course: "cs101".into(), assignment: "quiz".into(), ..Default::default() };
-    let started = class.world.run::<v1::StartQuizAttemptResponse>("ada", Body::StartQuizAttempt(request));
+    let started = class.send("ada", v1::StartQuizAttemptRequest { ..on("quiz") });
     assert_eq!(started.unwrap_err(), "NOT_ADMITTED");
 }
 
@@ -197,8 +166,7 @@ fn formulas_require_feature_level() {
 }
 
 fn book(class: &Class) -> v1::GetGradebookResponse {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap()
+    class.view_of("ines").gradebook().unwrap()
 }
 
 /// Returns ada's course grade.
@@ -292,14 +260,7 @@ fn pass_fail_follows_the_result_table() {
     ]) {
         let levels =
             [("P", pass_mark), ("NP", 0)].map(|(name, from)| v1::GradingLevel { name: name.into(), from }).into();
-        let request = v1::SetFinalGradeRequest {
-            course: "cs101".into(),
-            user: "ada".into(),
-            levels,
-            base_revision,
-            ..Default::default()
-        };
-        class.world.run::<()>("ines", Body::SetFinalGrade(request)).unwrap();
+        class.send("ines", v1::SetFinalGradeRequest { user: "ada".into(), levels, base_revision, ..cs101() }).unwrap();
         class.set_policy(policy(&[], rows)).unwrap();
         assert_eq!([total(&class).current_level, total(&class).final_level], [expected; 2], "{rows:?}");
     }
@@ -318,24 +279,16 @@ fn forecasts_come_true_for_late_work() {
     }
     class.advance(30 * HOUR_MS);
     let what_if = ["hw1", "hw2"].map(|slug| v1::WhatIfScore { assignment_slug: slug.into(), score: Some(100 * POINT) });
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), what_if: what_if.into(), ..Default::default() };
+    let request = v1::ListMyGradesRequest { what_if: what_if.into(), ..cs101() };
     let mut forecasts = Vec::new();
     for slug in ["hw1", "hw2"] {
-        let list = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+        let list = class.ask("ada", &request).unwrap();
         let best = explain(&class, "ada", "", false).unwrap().outlook.pop().unwrap();
         forecasts.push((list.projection.unwrap().total.unwrap().r#final, best.label));
         class.submit("ada", slug, "work", "").unwrap();
     }
     for slug in ["hw1", "hw2"] {
-        let request = v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: slug.into(),
-            user: "ada".into(),
-            score: 100 * POINT,
-            attempt: 1,
-            ..Default::default()
-        };
-        class.world.run::<()>("ines", Body::SetGrade(request)).unwrap();
+        class.by("ines").grade_attempt(slug, "ada", 1, 100).unwrap();
     }
     assert_eq!(total(&class).r#final, Some(6_250));
     assert_eq!(forecasts, vec![(Some(6_250), "B".to_owned()); 2]);
@@ -359,9 +312,8 @@ fn upgrade_corrects_running_courses_and_says_so() {
         class.advance(1);
         assert_eq!(total(&class).final_level, label);
         assert_eq!(book(&class).rows.iter().map(|row| &*row.correction).collect::<Vec<_>>(), [correction, ""]);
-        let request = v1::ListNotificationsRequest::default();
-        let list = class.world.query("ines", |view| notifications::list_notifications(view, &request)).unwrap();
-        let is_told = list.notifications.iter().any(|it| it.kind() == v1::NotificationKind::GradesCorrected);
+        let list = class.view_of("ines").notifications().unwrap();
+        let is_told = list.iter().any(|it| it.kind() == v1::NotificationKind::GradesCorrected);
         assert_eq!(is_told, !correction.is_empty());
     }
 }
@@ -376,7 +328,7 @@ fn anonymous_work_meets_a_prerequisite_at_once() {
     let mut class = class();
     class.change_settings("mid", |it| it.anonymous_grading = true);
     set_prerequisite(&mut class, "ines", "done(mid)").unwrap();
-    assert_eq!(submit(&mut class, "ada").unwrap_err(), "NOT_ADMITTED");
+    assert_eq!(class.by("ada").submit("final", "An answer").unwrap_err(), "NOT_ADMITTED");
     class.submit("ada", "mid", "work", "").unwrap();
-    submit(&mut class, "ada").unwrap();
+    class.by("ada").submit("final", "An answer").unwrap();
 }

@@ -1,29 +1,18 @@
-use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::CourseState;
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::grading::grades;
-
-type RunResult<R> = std::result::Result<R, String>;
+use crate::fixture::{Class, RunResult, cs101};
 
 fn set(class: &mut Class, who: &str, percent: Option<i64>, base_revision: u64) -> RunResult<v1::CourseTotal> {
-    let request = v1::SetFinalGradeRequest {
-        course: "cs101".into(),
-        user: "ada".into(),
-        percent,
-        base_revision,
-        reason: "oral exam".into(),
-        ..Default::default()
-    };
-    let response: RunResult<v1::SetFinalGradeResponse> = class.world.run(who, Body::SetFinalGrade(request));
+    let request =
+        v1::SetFinalGradeRequest { user: "ada".into(), percent, base_revision, reason: "oral exam".into(), ..cs101() };
+    let response = class.send(who, request);
     response.map(|response| response.total.unwrap())
 }
 
 fn student_total(class: &Class) -> v1::CourseTotal {
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap().total.unwrap()
+    class.view_of("ada").my_grades().unwrap().total.unwrap()
 }
 
 #[test]
@@ -45,14 +34,7 @@ fn only_instructor_can_override_and_only_before_completion() {
 fn override_is_hidden_until_course_completes() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
-    let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 5 * POINT,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    class.by("tom").grade("hw1", "ada", 5).unwrap();
     set(&mut class, "ines", Some(9_000), 0).unwrap();
     let for_staff = |event: &crate::Event| matches!(event.audience, Audience::Staff | Audience::StaffOf(_));
     assert!(class.world.events.iter().all(for_staff), "events go only to staff");
@@ -65,11 +47,7 @@ fn override_is_hidden_until_course_completes() {
 fn course_with_override_cannot_be_deleted() {
     let mut class = Class::new();
     set(&mut class, "ines", Some(9_000), 0).unwrap();
-    let state = Some(CourseState::Deleted.into());
-    let delete = v1::UpdateCourseRequest { course: "cs101".into(), state, ..v1::UpdateCourseRequest::default() };
-    let try_delete = |class: &mut Class| {
-        class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(delete.clone())).map(drop)
-    };
+    let try_delete = |class: &mut Class| class.by("root").set_course_state(CourseState::Deleted).map(drop);
     assert_eq!(try_delete(&mut class).unwrap_err(), "WRONG_STATE");
     set(&mut class, "ines", None, 1).unwrap();
     assert_eq!(try_delete(&mut class), Ok(()));
@@ -78,18 +56,9 @@ fn course_with_override_cannot_be_deleted() {
 /// Gives ada 5 of 10 points, then sets her final grade.
 fn set_first(class: &mut Class, request: v1::SetFinalGradeRequest) -> RunResult<v1::CourseTotal> {
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
-    let (course, user) = ("cs101".to_owned(), "ada".to_owned());
-    let grade = v1::SetGradeRequest {
-        course: course.clone(),
-        assignment: "hw1".into(),
-        user: user.clone(),
-        score: 5 * POINT,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
-    let request = v1::SetFinalGradeRequest { course, user, ..request };
-    let response: RunResult<v1::SetFinalGradeResponse> = class.world.run("ines", Body::SetFinalGrade(request));
-    response.map(|response| response.total.unwrap())
+    class.by("tom").grade("hw1", "ada", 5).unwrap();
+    let request = v1::SetFinalGradeRequest { course: "cs101".into(), user: "ada".into(), ..request };
+    Ok(class.send("ines", request)?.total.unwrap())
 }
 
 fn label(label: &str) -> v1::SetFinalGradeRequest {

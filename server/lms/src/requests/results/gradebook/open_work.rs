@@ -85,12 +85,10 @@ mod tests {
     use lectern_proto::v1::{self, CourseState, OverriddenDate, OverrideSettings};
 
     use crate::fixture::{Class, HOUR_MS};
-    use crate::requests::results::gradebook::get_gradebook;
 
     /// Returns the rows of ada and bob.
     fn rows(class: &Class) -> [v1::GradebookRow; 2] {
-        let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-        class.world.query("ines", |view| get_gradebook(view, &request)).unwrap().rows.try_into().unwrap()
+        class.view_of("ines").gradebook().unwrap().rows.try_into().unwrap()
     }
 
     fn date(at_ms: Option<i64>) -> OverriddenDate {

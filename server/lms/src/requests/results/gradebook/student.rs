@@ -48,11 +48,10 @@ mod tests {
     use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
     use super::*;
-    use crate::fixture::{Class, HOUR_MS};
+    use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 
-    fn ask(class: &Class, who: &str, user: &str) -> std::result::Result<v1::GetStudentResponse, String> {
-        let request = v1::GetStudentRequest { course: "cs101".into(), user: user.into() };
-        class.world.query(who, |view| get_student(view, &request))
+    fn ask(class: &Class, who: &str, user: &str) -> RunResult<v1::GetStudentResponse> {
+        class.ask(who, &v1::GetStudentRequest { user: user.into(), ..cs101() })
     }
 
     #[test]

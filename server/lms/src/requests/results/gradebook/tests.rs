@@ -1,42 +1,23 @@
-use lectern_proto::internal::v1::{UserRecord, command::Body};
-use lectern_proto::{
-    POINT,
-    v1::{AccountRights, EnrollmentType},
-};
-
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::attempts;
+use lectern_proto::POINT;
+use lectern_proto::internal::v1::UserRecord;
 
 use super::*;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 
 /// Grades the latest attempt of a student.
 fn grade(class: &mut Class, assignment: &str, user: &str, score: &str) {
-    let get = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        user: user.into(),
-        attempt: 0,
-    };
-    let latest = class.world.query("tom", |view| attempts::get_submission(view, &get));
+    let latest = class.view_of("tom").submission_of(assignment, user);
     let request = v1::SetGradeRequest {
         attempt: latest.map_or(0, |latest| latest.attempts),
-        course: "cs101".into(),
-        assignment: assignment.into(),
         user: user.into(),
         score: points::parse(score).unwrap(),
-        ..v1::SetGradeRequest::default()
+        ..on(assignment)
     };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
+    class.send("tom", request).unwrap();
 }
 
-fn page(
-    class: &Class,
-    who: &str,
-    page_size: u32,
-    token: &str,
-) -> std::result::Result<v1::GetGradebookResponse, String> {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), page_size, page_token: token.into() };
-    class.world.query(who, |view| get_gradebook(view, &request))
+fn page(class: &Class, who: &str, page_size: u32, token: &str) -> RunResult<v1::GetGradebookResponse> {
+    class.ask(who, &v1::GetGradebookRequest { page_size, page_token: token.into(), ..cs101() })
 }
 
 fn rename(class: &mut Class, user_id: &str, name: &str) {
@@ -93,10 +74,8 @@ fn gradebook_requires_staff() {
 #[test]
 fn paging_lists_each_student_once() {
     let mut class = Class::new();
-    let course_id = class.course_id.clone();
     for number in 0..7 {
-        let user_id = class.world.person(&format!("student{number}"), AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&format!("student{number}"));
     }
     let (mut token, mut names) = (String::new(), Vec::new());
     loop {
@@ -147,13 +126,11 @@ fn excused_work_is_written_as_ex_in_csv() {
         grade(&mut class, assignment, user, score);
     }
     let excuse = v1::SetOverrideRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "bob".into(),
         settings: Some(OverrideSettings { excused: true, ..OverrideSettings::default() }),
-        ..v1::SetOverrideRequest::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(excuse)).unwrap();
+    class.send("ines", excuse).unwrap();
     let page = class.world.query("ines", |view| csv_page(view, "cs101", &csv_header(view, "cs101")?, None));
     let rows = String::from_utf8(page.unwrap().0).unwrap();
     let rows: Vec<&str> = rows.lines().collect();
@@ -163,10 +140,8 @@ fn excused_work_is_written_as_ex_in_csv() {
 #[test]
 fn each_student_appears_once_across_csv_chunks() {
     let mut class = Class::new();
-    let course_id = class.course_id.clone();
     for number in 0..2 * CSV_ROWS {
-        let user_id = class.world.person(&format!("student{number}"), AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&format!("student{number}"));
     }
     let head = class.world.query("tom", |view| csv_header(view, "cs101")).unwrap();
     let (mut after, mut pieces, mut csv) = (None, 0, Vec::new());
@@ -201,18 +176,12 @@ fn csv_final_grade_matches_registrar_export() {
     grade(&mut class, "hw1", "ada", "9");
     let levels = [("A", 9_000), ("C", 0)].map(|(name, from)| v1::GradingLevel { name: name.into(), from });
     class.set_policy(v1::GradingPolicy { levels: levels.into(), ..v1::GradingPolicy::default() }).unwrap();
-    let set = v1::SetFinalGradeRequest {
-        course: "cs101".into(),
-        user: "bob".into(),
-        percent: Some(7_750),
-        ..v1::SetFinalGradeRequest::default()
-    };
-    class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
+    class.send("ines", v1::SetFinalGradeRequest { user: "bob".into(), percent: Some(7_750), ..cs101() }).unwrap();
     let lines = |csv: Vec<u8>| String::from_utf8(csv).unwrap().lines().map(str::to_owned).collect::<Vec<_>>();
     let page = class.world.query("ines", |view| csv_page(view, "cs101", &csv_header(view, "cs101")?, None));
     let rows = lines(page.unwrap().0);
     assert!(rows[0].ends_with(",9,,90.00,A,,90.00") && rows[1].ends_with(",,,77.50,C,77.50,"), "{rows:?}");
-    let request = v1::GetFinalGradesRequest { course: "cs101".into(), without_others: false };
+    let request = v1::GetFinalGradesRequest { without_others: false, ..cs101() };
     let registrar = class
         .world
         .query("ines", |view| crate::requests::results::registrar::get_final_grades(view, &request))

@@ -1,11 +1,7 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::grading::grades;
-
-type RunResult<R> = std::result::Result<R, String>;
+use crate::fixture::{Class, RunResult, cs101, on};
 
 fn set(
     class: &mut Class,
@@ -15,12 +11,11 @@ fn set(
 ) -> RunResult<v1::UpdateGradingPolicyResponse> {
     let level = |(name, from): &(&str, i64)| v1::GradingLevel { name: (*name).into(), from: *from };
     let request = v1::UpdateGradingPolicyRequest {
-        course: "cs101".into(),
         policy: Some(GradingPolicy { levels: levels.iter().map(level).collect(), ..GradingPolicy::default() }),
         revision,
-        ..v1::UpdateGradingPolicyRequest::default()
+        ..cs101()
     };
-    class.world.run(who, Body::UpdateGradingPolicy(request))
+    class.send(who, request)
 }
 
 const LETTERS: [(&str, i64); 3] = [("A", 9_000), ("B", 8_000), ("F", 0)];
@@ -33,12 +28,12 @@ fn instructor_sets_scheme_and_members_read_it() {
     assert_eq!(set(&mut class, "ines", 0, &[("\u{202e}A", 0)]).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set(&mut class, "ines", 0, &LETTERS).unwrap().revision, 1);
     assert_eq!(set(&mut class, "ines", 0, &LETTERS).unwrap_err(), "STALE_REVISION");
-    let request = v1::GetGradingPolicyRequest { course: "cs101".into() };
+    let request = v1::GetGradingPolicyRequest { ..cs101() };
     for who in ["ada", "tom", "ines"] {
-        let read = class.world.query(who, |view| get_grading_policy(view, &request)).unwrap();
+        let read = class.ask(who, &request).unwrap();
         assert_eq!((read.policy.unwrap().levels.len(), read.revision), (3, 1), "{who}");
     }
-    assert_eq!(class.world.query("eve", |view| get_grading_policy(view, &request)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.ask("eve", &request).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
@@ -47,15 +42,12 @@ fn letter_grade_uses_rounded_percentage() {
     class.assignment("hw1", 20, |settings| settings.post_manually = false);
     set(&mut class, "ines", 0, &LETTERS).unwrap();
     let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "ada".into(),
         // 89.995 %, which is shown as 90.00.
         score: 17 * POINT + 9_990,
-        ..v1::SetGradeRequest::default()
+        ..on("hw1")
     };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let total = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap().total.unwrap();
+    class.send("tom", request).unwrap();
+    let total = class.view_of("ada").my_grades().unwrap().total.unwrap();
     assert_eq!((total.current, total.current_level.as_str()), (Some(9_000), "A"));
 }

@@ -1,19 +1,12 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::group::list;
-use crate::requests::grading::grades;
-use crate::requests::results::gradebook;
-
-type RunResult<R> = std::result::Result<R, String>;
 
 fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentGroupSettings) -> RunResult<AssignmentGroup> {
-    let request =
-        v1::CreateAssignmentGroupRequest { course: "cs101".into(), slug: slug.into(), settings: Some(settings) };
-    let response: RunResult<v1::CreateAssignmentGroupResponse> =
-        class.world.run(who, Body::CreateAssignmentGroup(request));
+    let request = v1::CreateAssignmentGroupRequest { slug: slug.into(), settings: Some(settings), ..cs101() };
+    let response = class.send(who, request);
     response.map(|response| response.group.unwrap())
 }
 
@@ -21,29 +14,8 @@ fn named(name: &str) -> AssignmentGroupSettings {
     AssignmentGroupSettings { name: name.into(), ..AssignmentGroupSettings::default() }
 }
 
-fn grade(class: &mut Class, assignment: &str, score: i64) {
-    let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        user: "ada".into(),
-        score: score * POINT,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
-}
-
-fn post(class: &mut Class, assignment: &str) {
-    let request = v1::PostGradesRequest {
-        course: "cs101".into(),
-        assignment: assignment.into(),
-        ..v1::PostGradesRequest::default()
-    };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
-}
-
 fn my_grades(class: &Class, page_size: u32) -> v1::ListMyGradesResponse {
-    let request = v1::ListMyGradesRequest { course: "cs101".into(), page_size, ..v1::ListMyGradesRequest::default() };
-    class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap()
+    class.ask("ada", &v1::ListMyGradesRequest { page_size, ..cs101() }).unwrap()
 }
 
 #[test]
@@ -56,26 +28,21 @@ fn only_instructors_manage_groups() {
     assert_eq!((group.settings.as_ref().unwrap().name.as_str(), group.revision), ("Homework", 1));
     assert_eq!(create(&mut class, "ines", "homework", named("Again")).unwrap_err(), "DUPLICATE_NAME");
     let update = |revision, weight| v1::UpdateAssignmentGroupRequest {
-        course: "cs101".into(),
         group: "homework".into(),
         settings: Some(AssignmentGroupSettings { weight, ..named("Home work") }),
         revision,
         reason: "the syllabus says so".into(),
-        lower: false,
+        ..cs101()
     };
     let run = |class: &mut Class, who: &str, request| -> RunResult<v1::UpdateAssignmentGroupResponse> {
-        class.world.run(who, Body::UpdateAssignmentGroup(request))
+        class.send(who, request)
     };
     assert_eq!(run(&mut class, "ines", update(0, 4_000)).unwrap_err(), "STALE_REVISION");
     assert_eq!(run(&mut class, "ines", update(1, 10_001)).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(run(&mut class, "tom", update(1, 4_000)).unwrap_err(), "WRONG_ROLE");
     assert_eq!(run(&mut class, "ines", update(1, 4_000)).unwrap().group.unwrap().revision, 2);
-    let audited = |view: &crate::View<'_>| {
-        crate::requests::grading::audit::list_audit(
-            view,
-            &v1::ListAuditRequest { course: "cs101".into(), ..Default::default() },
-        )
-    };
+    let audited =
+        |view: &crate::View<'_>| crate::requests::grading::audit::list_audit(view, &v1::ListAuditRequest { ..cs101() });
     let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
     assert_eq!((entry.action.as_str(), entry.reason.as_str()), ("group.update", "the syllabus says so"));
     assert!(entry.after.contains("weight 40.00 %"), "{}", entry.after);
@@ -87,12 +54,7 @@ fn only_empty_group_can_be_deleted() {
     let group = create(&mut class, "ines", "homework", named("Homework")).unwrap();
     class.assignment("hw1", 10, |settings| settings.group = group.group_id.clone());
     let delete = |class: &mut Class, slug: &str| -> RunResult<v1::DeleteAssignmentGroupResponse> {
-        let request = v1::DeleteAssignmentGroupRequest {
-            course: "cs101".into(),
-            group: slug.into(),
-            ..v1::DeleteAssignmentGroupRequest::default()
-        };
-        class.world.run("ines", Body::DeleteAssignmentGroup(request))
+        class.send("ines", v1::DeleteAssignmentGroupRequest { group: slug.into(), ..cs101() })
     };
     assert_eq!(delete(&mut class, "homework").unwrap_err(), "WRONG_STATE");
     create(&mut class, "ines", "exams", named("Exams")).unwrap();
@@ -105,7 +67,6 @@ fn assignment_cannot_use_unknown_group() {
     let mut class = Class::new();
     let group = create(&mut class, "ines", "homework", named("Homework")).unwrap();
     let request = |group: &str| v1::CreateAssignmentRequest {
-        course: "cs101".into(),
         slug: "hw1".into(),
         settings: Some(v1::AssignmentSettings {
             title: "First".into(),
@@ -113,25 +74,21 @@ fn assignment_cannot_use_unknown_group() {
             group: group.into(),
             ..v1::AssignmentSettings::default()
         }),
-        ..v1::CreateAssignmentRequest::default()
+        ..cs101()
     };
-    let mut run = |who: &str, group: &str| -> RunResult<v1::CreateAssignmentResponse> {
-        class.world.run(who, Body::CreateAssignment(request(group)))
-    };
+    let mut run =
+        |who: &str, group: &str| -> RunResult<v1::CreateAssignmentResponse> { class.send(who, request(group)) };
     assert_eq!(run("ines", "exams").unwrap_err(), "NOT_FOUND");
     let created = run("ines", "homework").unwrap().assignment.unwrap();
     let settings = created.settings.unwrap();
     assert_eq!(settings.group, group.group_id);
     let moved = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         settings: Some(v1::AssignmentSettings { group: String::new(), ..settings }),
         revision: 1,
-        ..v1::UpdateAssignmentRequest::default()
+        ..on("hw1")
     };
-    let run = |class: &mut Class, who: &str| -> RunResult<v1::UpdateAssignmentResponse> {
-        class.world.run(who, Body::UpdateAssignment(moved.clone()))
-    };
+    let run =
+        |class: &mut Class, who: &str| -> RunResult<v1::UpdateAssignmentResponse> { class.send(who, moved.clone()) };
     assert_eq!(run(&mut class, "tom").unwrap_err(), "WRONG_ROLE", "only instructors can set group weights");
     run(&mut class, "ines").unwrap();
 }
@@ -148,7 +105,6 @@ fn weighted_class() -> Class {
     }
     class.assignment("exam", 50, |settings| settings.group = exams.group_id.clone());
     let request = v1::UpdateAssignmentGroupRequest {
-        course: "cs101".into(),
         group: "homework".into(),
         settings: Some(AssignmentGroupSettings {
             weight: 6_000,
@@ -157,30 +113,27 @@ fn weighted_class() -> Class {
             ..named("Homework")
         }),
         revision: 1,
-        ..v1::UpdateAssignmentGroupRequest::default()
+        ..cs101()
     };
-    class.world.run::<v1::UpdateAssignmentGroupResponse>("ines", Body::UpdateAssignmentGroup(request)).unwrap();
+    class.send("ines", request).unwrap();
     class
 }
 
 #[test]
 fn update_ignores_deleted_assignment_in_never_drop_list() {
     let mut class = weighted_class();
-    let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(delete)).unwrap();
+    class.send("ines", v1::DeleteAssignmentRequest { ..on("hw1") }).unwrap();
     let group = list(&class.world.store, &class.course_id).unwrap().remove(0);
     let settings = group.settings.unwrap();
     assert_eq!(settings.never_drop.len(), 1);
     let mut update = |never_drop: &[String]| {
         let request = v1::UpdateAssignmentGroupRequest {
-            course: "cs101".into(),
             group: "homework".into(),
             settings: Some(AssignmentGroupSettings { never_drop: never_drop.to_vec(), ..settings.clone() }),
             revision: group.revision,
-            ..Default::default()
+            ..cs101()
         };
-        let response: RunResult<v1::UpdateAssignmentGroupResponse> =
-            class.world.run("ines", Body::UpdateAssignmentGroup(request));
+        let response = class.send("ines", request);
         response.map(|response| response.group.unwrap().settings.unwrap().never_drop)
     };
     assert_eq!(update(&["hw9".into()]).unwrap_err(), "NOT_FOUND", "hw9 doesn't exist");
@@ -191,16 +144,16 @@ fn update_ignores_deleted_assignment_in_never_drop_list() {
 fn student_totals_include_only_posted_grades() {
     let mut class = weighted_class();
     for (slug, score) in [("hw1", 2), ("hw2", 5), ("hw3", 9)] {
-        grade(&mut class, slug, score);
+        class.by("tom").grade(slug, "ada", score).unwrap();
     }
     let before = my_grades(&class, 0);
     assert_eq!(before.total.unwrap().current, None, "nothing is posted");
     assert!(before.grades.iter().all(|row| !row.dropped));
-    post(&mut class, "hw1");
-    post(&mut class, "hw2");
+    class.by("ines").post_grades("hw1").unwrap();
+    class.by("ines").post_grades("hw2").unwrap();
     let some = my_grades(&class, 0);
     assert_eq!(some.total.unwrap().current, Some(2_000), "hw2 is dropped and hw3 is not posted");
-    post(&mut class, "hw3");
+    class.by("ines").post_grades("hw3").unwrap();
     let all = my_grades(&class, 1);
     assert_eq!(all.grades.len(), 1, "totals are of the whole course, not of the page");
     assert_eq!(all.total.as_ref().unwrap().current, Some(5_500), "11 of 20");
@@ -214,17 +167,15 @@ fn student_totals_include_only_posted_grades() {
 #[test]
 fn staff_totals_include_unposted_grades() {
     let mut class = weighted_class();
-    grade(&mut class, "hw1", 10);
-    grade(&mut class, "exam", 25);
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let book = class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    class.by("tom").grade("hw1", "ada", 10).unwrap();
+    class.by("tom").grade("exam", "ada", 25).unwrap();
+    let book = class.view_of("tom").gradebook().unwrap();
     let total = book.rows[0].total.clone().unwrap();
     assert_eq!(total.current, Some(8_000), "60 % of 10/10 and 40 % of 25/50");
     assert_eq!(book.groups.len(), 2);
     assert_eq!(book.columns[3].group_id, book.groups[1].group_id);
     class.world.now_ms += 2 * HOUR_MS;
-    let home =
-        class.world.query("ada", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of("ada").home().unwrap();
     assert_eq!(home.courses[0].current_percent, None, "no grades are posted");
 }
 
@@ -233,22 +184,15 @@ fn students_cannot_see_unpublished_assignments_in_never_drop_list() {
     let mut class = weighted_class();
     let secret = class.assignment("secret", 10, |settings| settings.published = false);
     let request = v1::UpdateAssignmentGroupRequest {
-        course: "cs101".into(),
         group: "exams".into(),
         settings: Some(AssignmentGroupSettings { never_drop: vec!["secret".into(), "exam".into()], ..named("Exams") }),
         revision: 1,
-        ..v1::UpdateAssignmentGroupRequest::default()
+        ..cs101()
     };
-    class.world.run::<v1::UpdateAssignmentGroupResponse>("ines", Body::UpdateAssignmentGroup(request)).unwrap();
-    let request = v1::GetGradingPolicyRequest { course: "cs101".into() };
+    class.send("ines", request).unwrap();
+    let request = v1::GetGradingPolicyRequest { ..cs101() };
     let never_drop = |groups: Vec<AssignmentGroup>| groups[1].settings.clone().unwrap().never_drop;
-    let read = |who: &str| {
-        let read = class
-            .world
-            .query(who, |view| crate::requests::results::grading_policy::get_grading_policy(view, &request))
-            .unwrap();
-        never_drop(read.groups)
-    };
+    let read = |who: &str| never_drop(class.ask(who, &request).unwrap().groups);
     assert!(read("tom").contains(&secret));
     assert_eq!((read("ada").len(), read("ada").contains(&secret)), (1, false));
     assert!(!never_drop(my_grades(&class, 0).groups).contains(&secret));

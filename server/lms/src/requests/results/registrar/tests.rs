@@ -1,15 +1,14 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::UserRecord;
-use lectern_proto::internal::v1::command::Body;
 
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101, on};
 use crate::store::StoreExt;
 use crate::store::keys::key1;
 use crate::store::tables::Table;
 
-fn export(class: &Class, username: &str, without_others: bool) -> std::result::Result<(String, u32), String> {
-    let request = v1::GetFinalGradesRequest { course: "cs101".into(), without_others };
+fn export(class: &Class, username: &str, without_others: bool) -> RunResult<(String, u32)> {
+    let request = v1::GetFinalGradesRequest { without_others, ..cs101() };
     let response = class.world.query(username, |view| get_final_grades(view, &request))?;
     Ok((String::from_utf8(response.csv).unwrap(), response.others))
 }
@@ -19,21 +18,8 @@ fn export(class: &Class, username: &str, without_others: bool) -> std::result::R
 fn exports_final_grades_by_sis_id() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 9 * POINT,
-        ..Default::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
-    let set = v1::SetFinalGradeRequest {
-        course: "cs101".into(),
-        user: "bob".into(),
-        percent: Some(7_750),
-        ..Default::default()
-    };
-    class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
+    class.by("tom").grade("hw1", "ada", 9).unwrap();
+    class.send("ines", v1::SetFinalGradeRequest { user: "bob".into(), percent: Some(7_750), ..cs101() }).unwrap();
     let all = "sis_user_id,login_id,full_name,section,final_score,final_grade\n\
                sis-ada,ada,Name of ada,,90.00,\nsis-bob,bob,Name of bob,,77.50,\n";
     assert_eq!(export(&class, "ines", false).unwrap(), (all.into(), 0));
@@ -55,23 +41,14 @@ fn export_is_refused_while_anonymous_grades_are_unposted() {
     class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     class.submit("ada", "blind", "my work", "").unwrap();
     assert!(export(&class, "ines", false).is_ok(), "the submission is treated as ungraded work");
-    let (course, assignment) = ("cs101".to_owned(), "blind".to_owned());
-    let list =
-        v1::ListSubmissionsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
-    let listed = class
-        .world
-        .query("tom", |view| crate::requests::coursework::attempts::list_submissions(view, &list))
-        .unwrap()
-        .submissions;
+    let listed = class.view_of("tom").submissions("blind").unwrap();
     let grade = v1::SetGradeRequest {
-        course,
-        assignment,
         user: listed[0].submitter.clone().unwrap().username,
         score: 9 * POINT,
         attempt: 1,
-        ..Default::default()
+        ..on("blind")
     };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    class.send("tom", grade).unwrap();
     assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
 }
 
@@ -83,9 +60,8 @@ fn export_is_refused_until_every_grade_is_known() {
     class.set_policy(v1::GradingPolicy { columns, ..Default::default() }).unwrap();
     for (user, label, percent) in [("ada", "I", None), ("bob", "", Some(5_000))] {
         assert_eq!(export(&class, "ines", false).unwrap_err(), "WRONG_STATE");
-        let (course, user, label) = ("cs101".into(), user.into(), label.into());
-        let set = v1::SetFinalGradeRequest { course, user, label, percent, ..Default::default() };
-        class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
+        let set = v1::SetFinalGradeRequest { user: user.into(), label: label.into(), percent, ..cs101() };
+        class.send("ines", set).unwrap();
     }
     let (csv, _) = export(&class, "ines", false).unwrap();
     assert!(csv.ends_with("Name of ada,,,I\nsis-bob,bob,Name of bob,,50.00,\n"), "{csv}");

@@ -1,44 +1,30 @@
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::{
-    POINT,
-    v1::{AccountRights, EnrollmentType},
-};
-
-use crate::fixture::Class;
+use lectern_proto::POINT;
 
 use super::*;
+use crate::fixture::{Class, RunResult, on};
 
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("bonus", 0, |_| {});
-    let course_id = class.course_id.clone();
     for username in ["cy", "dee"] {
-        let user_id = class.world.person(username, AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(username);
     }
     for (user, score) in [("ada", 10), ("bob", 2), ("cy", 6)] {
         for assignment in ["hw1", "bonus"] {
             let request = v1::SetGradeRequest {
-                course: "cs101".into(),
-                assignment: assignment.into(),
                 user: user.into(),
                 score: if assignment == "hw1" { score * POINT } else { 0 },
-                ..v1::SetGradeRequest::default()
+                ..on(assignment)
             };
-            class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
+            class.send("tom", request).unwrap();
         }
     }
     class
 }
 
-fn statistics_for(
-    class: &Class,
-    who: &str,
-    assignment: &str,
-) -> std::result::Result<v1::GetStatisticsResponse, String> {
-    let request = v1::GetStatisticsRequest { course: "cs101".into(), assignment: assignment.into() };
-    class.world.query(who, |view| get_statistics(view, &request))
+fn statistics_for(class: &Class, who: &str, assignment: &str) -> RunResult<v1::GetStatisticsResponse> {
+    class.ask(who, &v1::GetStatisticsRequest { ..on(assignment) })
 }
 
 #[test]

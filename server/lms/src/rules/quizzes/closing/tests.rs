@@ -1,9 +1,9 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::Advance;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, KeepScore, OverriddenDate, OverrideSettings};
 
 use crate::access::context::Audience;
+use crate::fixture::{RunResult, cs101};
 use crate::jobs::ENTRIES_PER_ADVANCE;
 use crate::records::effective_attempt;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen};
@@ -36,10 +36,9 @@ fn file_cleanup_does_not_delay_closing() {
     let files: Vec<(&str, &[u8])> = names.iter().map(|name| (&**name, name.as_bytes())).collect();
     let pledge = exam.class.pledge("bob", "hw1", &files).unwrap();
     exam.class.send_chunks("bob", pledge.upload.as_ref().unwrap(), &files);
-    let withdraw = v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id };
-    exam.class.world.run::<v1::WithdrawPledgeResponse>("bob", Body::WithdrawPledge(withdraw)).unwrap();
+    exam.class.send("bob", v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id }).unwrap();
     exam.class.world.now_ms += LIMIT_MS + 1;
-    exam.class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    exam.class.send("", Advance::default()).unwrap();
     assert!(exam.stored(&exam.class.ada, 1).timed_out);
     exam.advance_time(0);
     assert_eq!(exam.class.world.store.len(Table::Chunks), 0);
@@ -87,14 +86,9 @@ fn extra_time_extends_running_attempt() {
 }
 
 /// Gives Ada `percent` extra time in every quiz of the course.
-fn set_extra_time_percent(exam: &mut Exam, percent: u32) -> Result<(), String> {
-    let request = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: "ada".into(),
-        extra_time_percent: Some(percent),
-        ..Default::default()
-    };
-    exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).map(drop)
+fn set_extra_time_percent(exam: &mut Exam, percent: u32) -> RunResult<()> {
+    let request = v1::UpdateEnrollmentRequest { user: "ada".into(), extra_time_percent: Some(percent), ..cs101() };
+    exam.class.send("ines", request).map(drop)
 }
 
 /// A student's percentage of extra time also applies to a running attempt, and to a time limit that is changed later.
@@ -135,9 +129,7 @@ fn extra_minutes_are_added_to_accommodation() {
     exam.class.move_to("ada", "Room 2");
     assert_eq!(limit(&exam), 60);
     assert_eq!(exam.quiz("ada").time_limit_seconds, 3600);
-    let request = v1::ListOverridesRequest { course: "cs101".into(), assignment: slug, ..Default::default() };
-    let listed =
-        exam.class.world.query("ines", |view| crate::requests::deadlines::extensions::list_overrides(view, &request));
+    let listed = exam.class.ask("ines", &v1::ListOverridesRequest { assignment: slug, ..cs101() });
     let own = listed.unwrap().overrides.into_iter().find(|it| it.student.is_some());
     assert_eq!(own.unwrap().time_limit_seconds, 3600);
 
@@ -253,12 +245,6 @@ fn untimed_attempt_stays_open() {
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok());
 }
 
-fn complete_the_course(exam: &mut Exam) {
-    let state = Some(v1::CourseState::Completed.into());
-    let request = v1::UpdateCourseRequest { course: "cs101".into(), state, ..v1::UpdateCourseRequest::default() };
-    exam.class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request)).unwrap();
-}
-
 /// The submission time is the time of the last saved answer.
 #[test]
 fn course_completion_submits_open_attempt() {
@@ -268,7 +254,7 @@ fn course_completion_submits_open_attempt() {
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     let answered = exam.class.world.now_ms;
     exam.advance_time(10 * LIMIT_MS);
-    complete_the_course(&mut exam);
+    exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
     exam.advance_time(0);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.score), (Some(answered), Some(2 * POINT)));
@@ -284,7 +270,7 @@ fn abandoned_attempt_does_not_lower_grade() {
     exam.take("ada", &[chosen(&[2])]);
     exam.start("ada").unwrap();
     exam.advance_time(60_000);
-    complete_the_course(&mut exam);
+    exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
     exam.advance_time(0);
     assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
 }
@@ -294,12 +280,11 @@ fn course_completion_closes_attempts_in_batches() {
     let mut exam = untimed_quiz(KeepScore::Highest);
     for at in 0..=BATCH {
         let name = format!("s{at}");
-        let user_id = exam.class.world.person(&name, v1::AccountRights::default());
-        exam.class.world.enroll(&exam.class.course_id, &user_id, v1::EnrollmentType::Student);
+        exam.class.add_student(&name);
         exam.start(&name).unwrap();
     }
     let scheduled = exam.class.world.store.len(Table::Schedule);
-    complete_the_course(&mut exam);
+    exam.class.by("ines").set_course_state(v1::CourseState::Completed).unwrap();
     assert_eq!(exam.class.world.store.len(Table::Schedule), scheduled + 1);
     exam.advance_time(1);
     assert_eq!(exam.class.world.store.len(Table::OpenQuizAttempts), 0);

@@ -1,11 +1,10 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CountsBecause, QuizSettings, ResultsWhen};
 
 use super::*;
+use crate::fixture::{cs101, on};
 use crate::records::gradebook_rows::Row;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen, settings, single, typed};
-use crate::requests::results::gradebook;
 use crate::store::keys::key2;
 use crate::store::tables::Table;
 
@@ -20,8 +19,7 @@ fn right_then_wrong(keep: KeepScore) -> Exam {
 }
 
 fn cell(exam: &Exam) -> v1::GradebookCell {
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    exam.class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[0].cells[0]
+    exam.class.view_of("tom").gradebook().unwrap().rows[0].cells[0]
 }
 
 #[test]
@@ -35,16 +33,7 @@ fn finished_attempt_creates_grade_and_submission() {
         (graded_cell.score, graded_cell.posted, graded_cell.attempts, graded_cell.needs_grading),
         (Some(8 * POINT), true, 1, false)
     );
-    let request = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        ..v1::GetSubmissionRequest::default()
-    };
-    let submitted = exam
-        .class
-        .world
-        .query("ada", |view| crate::requests::coursework::attempts::get_submission(view, &request))
-        .unwrap();
+    let submitted = exam.class.view_of("ada").my_submission("q1").unwrap();
     let submitted = submitted.submission.unwrap();
     assert_eq!(submitted.text, "1. 2\n2. 1, 3\n3. 3.14\n4. ada lovelace\n5. no answer\n");
     assert_eq!((submitted.attempt, submitted.late), (1, false));
@@ -76,24 +65,12 @@ fn best_attempt_is_not_revealed_while_scores_are_hidden() {
         for answer in answers {
             exam.take("ada", &[chosen(&[answer])]);
         }
-        let (course, assignment, user) = ("cs101".to_owned(), "q1".to_owned(), "ada".to_owned());
-        let get_request = v1::GetSubmissionRequest { course, assignment, user, attempt: 0 };
         let read = |who: &str| {
-            let read = exam
-                .class
-                .world
-                .query(who, |view| crate::requests::coursework::attempts::get_submission(view, &get_request))
-                .unwrap();
+            let read = exam.class.view_of(who).submission_of("q1", "ada").unwrap();
             (read.submission.unwrap().attempt, read.counted.map(|counted| counted.attempt))
         };
         assert_eq!((read("tom"), read("ada")), ((better, Some(better)), (2, None)));
-        let (course, assignment) = ("cs101".to_owned(), "q1".to_owned());
-        let list_request = v1::ListAttemptsRequest { course, assignment, ..v1::ListAttemptsRequest::default() };
-        let listed = exam
-            .class
-            .world
-            .query("ada", |view| crate::requests::coursework::attempts::list_attempts(view, &list_request))
-            .unwrap();
+        let listed = exam.class.view_of("ada").attempts("q1").unwrap();
         assert_eq!((listed.attempts.len(), listed.counted), (2, None));
     }
 }
@@ -102,16 +79,9 @@ fn best_attempt_is_not_revealed_while_scores_are_hidden() {
 fn new_attempt_does_not_replace_manual_grade() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1])]);
-    let manual_grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        user: "ada".into(),
-        score: 9 * POINT,
-        attempt: 1,
-        base_revision: 1,
-        ..v1::SetGradeRequest::default()
-    };
-    exam.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(manual_grade)).unwrap();
+    let manual_grade =
+        v1::SetGradeRequest { user: "ada".into(), score: 9 * POINT, attempt: 1, base_revision: 1, ..on("q1") };
+    exam.class.send("tom", manual_grade).unwrap();
     exam.take("ada", &[chosen(&[2])]);
     let graded_cell = cell(&exam);
     assert_eq!((graded_cell.score, graded_cell.needs_grading, graded_cell.attempts), (Some(9 * POINT), true, 2));
@@ -227,14 +197,8 @@ fn better_attempt_is_counted_after_due_date_is_postponed() {
     let grade = exam.grade(&exam.class.ada).unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
     assert_eq!((cell(&exam).late, cell(&exam).needs_grading), (false, false));
-    let request = v1::ListAuditRequest { course: "cs101".into(), action: "grade.ease".into(), ..Default::default() };
-    let entry = exam
-        .class
-        .world
-        .query("ines", |view| crate::requests::grading::audit::list_audit(view, &request))
-        .unwrap()
-        .entries
-        .remove(0);
+    let request = v1::ListAuditRequest { action: "grade.ease".into(), ..cs101() };
+    let entry = exam.class.ask("ines", &request).unwrap().entries.remove(0);
     assert_eq!((&*entry.before, &*entry.after), ("4 for attempt 1, posted", "8 for attempt 2, posted"));
 }
 
@@ -261,16 +225,9 @@ fn score_stays_hidden_after_curve_or_manual_grading() {
     exam.take("ada", &[chosen(&[1])]);
     exam.class.curve("q1", 1);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(POINT), false));
-    let manual_grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "q1".into(),
-        user: "ada".into(),
-        score: 2 * POINT,
-        attempt: 1,
-        base_revision: 2,
-        ..v1::SetGradeRequest::default()
-    };
-    exam.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(manual_grade)).unwrap();
+    let manual_grade =
+        v1::SetGradeRequest { user: "ada".into(), score: 2 * POINT, attempt: 1, base_revision: 2, ..on("q1") };
+    exam.class.send("tom", manual_grade).unwrap();
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(2 * POINT), false));
 }
 
@@ -297,8 +254,7 @@ fn attempt_in_progress_is_not_marked_missing() {
     exam.change_assignment(|it| it.due_at_ms = Some(due));
     exam.start("ada").unwrap();
     exam.advance_time(10 * 60_000);
-    let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let rows = exam.class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows;
+    let rows = exam.class.view_of("tom").gradebook().unwrap().rows;
     assert_eq!(rows.iter().map(|row| row.cells[0].missing).collect::<Vec<_>>(), [false, true]);
     exam.finish("ada", 1).unwrap();
     assert!(cell(&exam).late, "submitted after the due date");

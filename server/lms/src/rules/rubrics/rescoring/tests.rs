@@ -1,10 +1,9 @@
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::Advance;
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1::{self, EnrollmentType, Scoring};
+use lectern_proto::v1::{self, Scoring};
 
 use super::*;
-use crate::fixture::HOUR_MS;
+use crate::fixture::{HOUR_MS, cs101, on};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion, mark};
 use crate::store::tables::Table;
 
@@ -55,9 +54,7 @@ fn deduct(fixture: &mut RubricFixture, deduct: u32) {
 #[test]
 fn rewording_rubric_keeps_curve_and_late_deduction() {
     let mut fixture = RubricFixture::new();
-    let carl = fixture.class.world.person("carl", v1::AccountRights::default());
-    let course_id = fixture.class.course_id.clone();
-    fixture.class.world.enroll(&course_id, &carl, EnrollmentType::Student);
+    let carl = fixture.class.add_student("carl");
     deduct(&mut fixture, 1_000);
     fixture.class.world.now_ms += 73 * HOUR_MS;
     fixture.class.submit("carl", "hw1", "three days late", "").unwrap();
@@ -67,8 +64,7 @@ fn rewording_rubric_keeps_curve_and_late_deduction() {
     fixture.class.curve("hw1", 2);
     let final_score = |fixture: &RubricFixture| grade::score(&fixture.grade(&carl).unwrap()) / POINT;
     assert_eq!(final_score(&fixture), 7, "6 points, minus 1 for lateness, plus 2 from the curve");
-    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    fixture.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    fixture.class.by("ines").post_grades("hw1").unwrap();
     let mut reworded = criteria();
     for (revision, policy) in [(1, 1_000), (2, 9_000)] {
         deduct(&mut fixture, policy);
@@ -99,11 +95,7 @@ fn preview_of_undo_shows_who_changed_rubric() {
     fixture.mark_all("ada");
     let curved = fixture.class.curve("hw1", 1);
     fixture.set("root", criteria()[..2].to_vec(), 1).unwrap();
-    let undo = v1::ChangeGradesRequest {
-        course: "cs101".into(),
-        what: Some(v1::change_grades_request::What::Undo(curved)),
-        ..v1::ChangeGradesRequest::default()
-    };
+    let undo = v1::ChangeGradesRequest { what: Some(v1::change_grades_request::What::Undo(curved)), ..cs101() };
     let preview =
         fixture.class.world.query("ines", |view| crate::requests::grading::bulk::preview_grades(view, &undo)).unwrap();
     let change = &preview.changes[0];
@@ -149,7 +141,7 @@ fn completed_marking_replaces_outdated_grade() {
     fixture.class.put(Table::Grades, key2(&fixture.assignment_id, &bob), &missing);
     let marks = [mark("right", 0, &["l3"]), mark("tests", 0, &["l1"])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &marks) };
-    fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
+    fixture.class.send("tom", second).unwrap();
     fixture.mark("tom", "bob", &marks).unwrap();
     fixture.class.world.now_ms += 1;
     fixture.class.curve("hw1", 1);
@@ -184,18 +176,10 @@ fn rewording_rubric_keeps_grade_for_earlier_attempt() {
     fixture.class.submission(&fixture.assignment_id, &ada, 2, false);
     let all = [mark("right", 0, &["l3"]), mark("tests", 0, &["l1"]), mark("style", 0, &[])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &all) };
-    fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
+    fixture.class.send("tom", second).unwrap();
     fixture.class.world.now_ms += 1;
-    let first = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 9 * POINT,
-        attempt: 1,
-        base_revision: 1,
-        ..v1::SetGradeRequest::default()
-    };
-    fixture.class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(first)).unwrap();
+    let first = v1::SetGradeRequest { user: "ada".into(), score: 9 * POINT, attempt: 1, base_revision: 1, ..on("hw1") };
+    fixture.class.send("ines", first).unwrap();
     let mut reworded = criteria();
     reworded[0].title = "Another title".into();
     fixture.set("ines", reworded, 1).unwrap();
@@ -208,8 +192,7 @@ fn anonymous_rescoring_shuffles_audit_entries() {
     let mut fixture = RubricFixture::new();
     for at in 0..12 {
         let name = format!("s{at}");
-        let user_id = fixture.class.world.person(&name, v1::AccountRights::default());
-        fixture.class.world.enroll(&fixture.class.course_id, &user_id, EnrollmentType::Student);
+        let user_id = fixture.class.add_student(&name);
         fixture.class.submission(&fixture.assignment_id, &user_id, 1, false);
         fixture.mark_all(&name);
     }
@@ -225,8 +208,7 @@ fn pending_batches_finish_before_rubric_changes_again() {
     let mut students = Vec::new();
     for at in 0..BATCH + 20 {
         let name = format!("s{at}");
-        let user_id = fixture.class.world.person(&name, v1::AccountRights::default());
-        fixture.class.world.enroll(&fixture.class.course_id.clone(), &user_id, EnrollmentType::Student);
+        let user_id = fixture.class.add_student(&name);
         fixture.class.submission(&fixture.assignment_id.clone(), &user_id, 1, false);
         fixture.mark_all(&name);
         students.push(user_id);
@@ -242,7 +224,7 @@ fn pending_batches_finish_before_rubric_changes_again() {
     assert_eq!((answer.changed as usize, answer.more), (BATCH, true));
     assert_eq!((count_with_score(&fixture, 9), count_with_score(&fixture, 10)), (BATCH, 20));
     fixture.set("ines", criteria_worth(3), 2).unwrap();
-    fixture.class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    fixture.class.send("", Advance::default()).unwrap();
     assert_eq!(count_with_score(&fixture, 8), BATCH + 20);
     assert_eq!(fixture.audit("grade.rubric").len(), 2 * (BATCH + 20), "both changes reach every student");
 }

@@ -1,24 +1,18 @@
 //! Leaving and returning, or moving after a deadline, gives the scores of somebody who stayed.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, EnrollmentState, GradingPolicy};
 
 use super::{both, late_class, rule};
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::rules::settle::fixture::{apply, daily, new_policy, rerun, score, send, set_grade, update};
 
 /// Changes the state of Ada's enrolment, and checks the preview.
 fn set_state(class: &mut Class, state: EnrollmentState) {
-    let request = v1::UpdateEnrollmentRequest {
-        course: "cs101".into(),
-        user: "ada".into(),
-        state: Some(state.into()),
-        ..Default::default()
-    };
+    let request = v1::UpdateEnrollmentRequest { user: "ada".into(), state: Some(state.into()), ..cs101() };
     apply(class, |_| Request::UpdateEnrollment(request));
 }
 
@@ -120,14 +114,7 @@ fn extension_covers_all_authors_after_team_splits() {
     class.advance(3 * HOUR_MS);
     class.submit("ada", "hw1", "late", "").unwrap();
     set_grade(&mut class, "hw1", "ada", 2, 10, false);
-    let split = v1::SetTeamRequest {
-        course: "cs101".into(),
-        team_set: "labs".into(),
-        team: "Alpha".into(),
-        members: vec!["bob".into()],
-        ..Default::default()
-    };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(split)).unwrap();
+    class.by("ines").set_team("labs", "Alpha", &["bob"]).unwrap();
     assert_eq!(both(&class), [(8, false); 2]);
     class.set_override("hw1", "bob", due_in(&class, 1));
     assert_eq!(both(&class), [(10, false); 2]);

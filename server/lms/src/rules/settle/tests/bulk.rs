@@ -1,13 +1,12 @@
 //! Imports, curves and undo, where they meet late work and automatic scores.
 
-use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
+use lectern_proto::{POINT, v1};
 
 use super::{both, late_class, rule};
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::bulk;
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
@@ -19,12 +18,7 @@ fn file(points: i64) -> What {
 
 /// Returns the new scores that the preview lists, in whole points.
 fn previewed(class: &Class, what: What) -> Vec<Option<i64>> {
-    let request = v1::ChangeGradesRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        what: Some(what),
-        ..Default::default()
-    };
+    let request = v1::ChangeGradesRequest { what: Some(what), ..on("hw1") };
     let changes = class.world.query("ines", |view| bulk::preview_grades(view, &request)).unwrap().changes;
     changes.iter().map(|row| row.after.map(|score| score / POINT)).collect()
 }
@@ -137,14 +131,9 @@ fn first_rubric_scales_typed_scores() {
     class.assignment("hw1", 100, |it| it.post_manually = false);
     class.submit("ada", "hw1", "work", "").unwrap();
     set_grade(&mut class, "hw1", "ada", 1, 80, false);
-    let request = v1::SetRubricRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        criteria: criteria(),
-        ..Default::default()
-    };
+    let request = v1::SetRubricRequest { criteria: criteria(), ..on("hw1") };
     class.world.expect_refusal("tom", Body::SetRubric(request.clone()));
-    assert_eq!(class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(request)).unwrap().changed, 1);
+    assert_eq!(class.send("ines", request).unwrap().changed, 1);
     assert_eq!(score(&class, "hw1", "ada"), Some((8, false)));
 }
 

@@ -1,13 +1,11 @@
 //! A posted score falls only with consent, by a lower score for that student, or by their own new attempt.
 
-use lectern_proto::POINT;
 use lectern_proto::internal::v1::GradeRecord;
-use lectern_proto::internal::v1::command::Body;
-use lectern_proto::v1;
 use lectern_proto::v1::grade_rule::How;
+use lectern_proto::{POINT, v1};
 
 use super::{both, large_class, late_class, rule};
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
@@ -77,23 +75,17 @@ fn new_score_unfreezes_at_feature_level_10() {
 #[test]
 fn regrade_of_frozen_grade_gives_the_granted_score() {
     let mut class = frozen_class(11);
-    let ask = v1::RequestRegradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        body: "Why?".into(),
-        ..Default::default()
-    };
-    class.world.run::<v1::RequestRegradeResponse>("ada", Body::RequestRegrade(ask)).unwrap();
+    let ask = v1::RequestRegradeRequest { body: "Why?".into(), ..on("hw1") };
+    class.send("ada", ask).unwrap();
     let decide = v1::DecideRegradeRequest {
-        course: "cs101".into(),
         number: 1,
         grant: true,
         body: "You are right.".into(),
         score: Some(75 * POINT),
         grade_revision: 1,
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(decide)).unwrap();
+    class.send("ines", decide).unwrap();
     assert_eq!((both(&class)[0], stored(&class, "hw1", "ada").unwrap().entered_score), ((75, true), 95 * POINT));
 }
 
@@ -179,7 +171,7 @@ fn smaller_rubric_reaches_late_work_in_every_batch() {
     let full = [crate::requests::grading::rubrics::fixture::mark("all", 0, &["full"])];
     for at in 0..210 {
         let request = RubricFixture::request(&format!("s{at}"), &full);
-        class.world.run::<v1::SetMarksResponse>("ines", Body::SetMarks(request)).unwrap();
+        class.send("ines", request).unwrap();
     }
     apply(&mut class, |class| new_rubric(class, rubric(10)));
     assert_eq!(["s0", "s209"].map(|user| score(&class, "hw1", user)), [Some((8, false)); 2]);

@@ -1,13 +1,10 @@
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, LateInterval, LatePolicy};
 use proptest::prelude::*;
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, on};
 use crate::records::gradebook_rows::Row;
-use crate::requests::coursework::attempts;
-use crate::requests::grading::audit;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
@@ -34,9 +31,7 @@ fn submit_late_and_grade(class: &mut Class, hours: i64) {
 }
 
 fn submission(class: &Class, who: &str, attempt: u32) -> v1::GetSubmissionResponse {
-    let request =
-        v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), user: who.into(), attempt };
-    class.world.query("tom", |view| attempts::get_submission(view, &request)).unwrap()
+    class.ask("tom", &v1::GetSubmissionRequest { user: who.into(), attempt, ..on("hw1") }).unwrap()
 }
 
 fn grade_of_ada(class: &Class) -> v1::Grade {
@@ -48,23 +43,13 @@ fn grade(class: &mut Class, attempt: u32) {
     save_grade(class, attempt, before.map_or(0, |grade| grade.revision)).unwrap();
 }
 
-fn save_grade(class: &mut Class, attempt: u32, base_revision: u64) -> std::result::Result<(), String> {
-    let request = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        score: 9 * POINT,
-        attempt,
-        base_revision,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).map(drop)
+fn save_grade(class: &mut Class, attempt: u32, base_revision: u64) -> RunResult<()> {
+    let request = v1::SetGradeRequest { user: "ada".into(), score: 9 * POINT, attempt, base_revision, ..on("hw1") };
+    class.send("tom", request).map(drop)
 }
 
 fn choose(class: &mut Class, attempt: u32) {
-    let request =
-        v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
-    class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(request)).unwrap();
+    class.by("ada").choose_attempt("hw1", attempt).unwrap();
 }
 
 fn cell(class: &Class) -> crate::records::gradebook_rows::Cell {
@@ -73,8 +58,7 @@ fn cell(class: &Class) -> crate::records::gradebook_rows::Cell {
 
 /// Returns the action, old value and new value of each audit entry for reduced lateness, newest first.
 fn audit_entries(class: &Class) -> Vec<[String; 3]> {
-    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let entries = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = class.view_of("ines").audit().unwrap();
     let eased = entries.into_iter().filter(|entry| entry.action.rsplit('.').next() == Some("ease"));
     eased.map(|entry| [entry.action, entry.before, entry.after]).collect()
 }
@@ -191,13 +175,7 @@ fn reactivated_student_gets_new_due_date() {
     submit_late_and_grade(&mut class, 30);
     let due_ms = class.world.now_ms;
     for state in [v1::EnrollmentState::Inactive, v1::EnrollmentState::Active] {
-        let request = v1::UpdateEnrollmentRequest {
-            course: "cs101".into(),
-            user: "ada".into(),
-            state: Some(state.into()),
-            ..v1::UpdateEnrollmentRequest::default()
-        };
-        class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
+        class.by("ines").set_enrollment_state("ada", state).unwrap();
         if state == v1::EnrollmentState::Inactive {
             class.postpone("hw1", due_ms);
         }

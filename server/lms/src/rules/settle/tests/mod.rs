@@ -8,20 +8,18 @@ mod team;
 mod term;
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRecheck, schedule_record};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::rule_change::Request;
-use lectern_proto::v1::{self, AccountRights, EnrollmentType, GradingPolicy, ItemKind, RerunAction, ScoreStepKind};
+use lectern_proto::v1::{self, GradingPolicy, ItemKind, RerunAction, ScoreStepKind};
 
 use super::fixture::{
     apply, assignment, caches, daily, new_policy, post, preview, recalculate, score, send, set_grade, stored, update,
 };
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::records::{dates, recalculation};
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
-use crate::requests::grading::recalculation::{explain_scores, preview_rule_changes};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, item};
 use crate::store::keys::key2;
@@ -51,16 +49,13 @@ pub(super) fn both(class: &Class) -> [(i64, bool); 2] {
 
 pub(super) fn rule(how: How) -> Request {
     Request::ChangeGrades(v1::ChangeGradesRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         what: Some(What::Rule(v1::GradeRule { how: Some(how), ..Default::default() })),
-        ..Default::default()
+        ..on("hw1")
     })
 }
 
-fn steps(class: &Class, who: &str, user: &str) -> Result<Vec<(ScoreStepKind, i64)>, String> {
-    let request = v1::ExplainScoresRequest { course: "cs101".into(), user: user.into(), ..Default::default() };
-    let scores = class.world.query(who, |view| explain_scores(view, &request))?.scores;
+fn steps(class: &Class, who: &str, user: &str) -> RunResult<Vec<(ScoreStepKind, i64)>> {
+    let scores = class.ask(who, &v1::ExplainScoresRequest { user: user.into(), ..cs101() })?.scores;
     Ok(scores.iter().flat_map(|score| &score.steps).map(|step| (step.kind(), step.points / POINT)).collect())
 }
 
@@ -243,13 +238,8 @@ fn switching_attempt_lowers_grade_only_if_allowed() {
 /// Returns a fixture in which automated tests score the whole rubric of `hw1`, along with the checker's settings.
 pub(super) fn rubric_by_tests() -> (CheckFixture, v1::CheckerSettings) {
     let mut checked = CheckFixture::without_checker();
-    let rubric = v1::SetRubricRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        criteria: vec![criterion("tests", 10, v1::Scoring::One, &[])],
-        ..Default::default()
-    };
-    checked.class.world.run::<v1::SetRubricResponse>("ines", Body::SetRubric(rubric)).unwrap();
+    let rubric = v1::SetRubricRequest { criteria: vec![criterion("tests", 10, v1::Scoring::One, &[])], ..on("hw1") };
+    checked.class.send("ines", rubric).unwrap();
     let settings = v1::CheckerSettings {
         scores: v1::CheckScores::Criteria.into(),
         criteria: vec![v1::CriterionTests { criterion: "tests".into(), tests: vec!["all".into()] }],
@@ -297,8 +287,7 @@ fn checker_settings_never_lower_posted_grades() {
         checked.submit("ada", text);
         checked.check_all();
     }
-    let (course, assignment, settings) = ("cs101".into(), "hw1".into(), Some(graded()));
-    let request = v1::SetCheckerRequest { course, assignment, settings, base_version: 1, ..Default::default() };
+    let request = v1::SetCheckerRequest { settings: Some(graded()), base_version: 1, ..on("hw1") };
     assert_eq!(apply(&mut checked.class, |_| Request::SetChecker(request)).frozen, 1);
     assert_eq!(score(&checked.class, "hw1", "ada"), Some((9, true)));
     apply(&mut checked.class, |_| recalculate(true));
@@ -313,12 +302,10 @@ fn switching_quiz_to_average_score_recalculates_grade() {
         exam.take("ada", &[chosen(&[1])]);
         let quiz = exam.quiz("ines");
         let request = v1::SetQuizRequest {
-            course: "cs101".into(),
-            assignment: "q1".into(),
             settings: Some(v1::QuizSettings { keep: v1::KeepScore::Average.into(), ..quiz.settings.unwrap() }),
             base_revision: quiz.revision,
             lower,
-            ..Default::default()
+            ..on("q1")
         };
         apply(&mut exam.class, |_| Request::SetQuiz(request));
         assert_eq!(score(&exam.class, "q1", "ada"), Some(expected));
@@ -328,8 +315,12 @@ fn switching_quiz_to_average_score_recalculates_grade() {
 #[test]
 fn granting_late_day_raises_grade_as_previewed() {
     let mut class = late_class(10);
-    let (course, user, allowance) = ("cs101".into(), "ada".into(), lectern_grading::late_rule::LATE_DAYS.into());
-    let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, ..Default::default() };
+    let request = v1::GiveUnitsRequest {
+        user: "ada".into(),
+        allowance: lectern_grading::late_rule::LATE_DAYS.into(),
+        units: 1,
+        ..cs101()
+    };
     assert_eq!(apply(&mut class, |_| Request::GiveUnits(request)).up, 1);
     assert_eq!(both(&class), [(90, false), (70, false)]);
 }
@@ -340,7 +331,7 @@ fn importing_section_change_raises_grade_as_previewed() {
     let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.add_section("Evening", "hw1", v1::OverrideSettings { due, ..Default::default() });
     let enrollments_csv = b"course_id,user_id,role,section_id,status\ncs101,sis-ada,student,Evening,active\n".to_vec();
-    let request = v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv, ..Default::default() };
+    let request = v1::ImportRosterRequest { enrollments_csv, ..cs101() };
     assert_eq!(apply(&mut class, |_| Request::ImportRoster(request)).up, 1);
     assert_eq!(both(&class), [(90, false), (70, false)]);
 }
@@ -354,8 +345,7 @@ fn rerunning_checks_lowers_grade_as_previewed() {
     let rerun_id = checked.rerun(RerunAction::Start).unwrap().rerun_id;
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, report(6));
-    let (course, assignment, action) = ("cs101".into(), "hw1".into(), RerunAction::Apply.into());
-    let request = v1::RerunChecksRequest { course, assignment, action, rerun_id, ..Default::default() };
+    let request = v1::RerunChecksRequest { action: RerunAction::Apply.into(), rerun_id, ..on("hw1") };
     assert_eq!(apply(&mut checked.class, |_| Request::RerunChecks(request)).posted_down, 1);
 }
 
@@ -367,8 +357,7 @@ fn rubric_change_freezes_posted_grade() {
     rubric.mark_all("bob");
     let mut criteria = criteria();
     criteria[0].levels[0].points = 4 * POINT;
-    let (course, assignment) = ("cs101".into(), "hw1".into());
-    let request = v1::SetRubricRequest { course, assignment, criteria, base_revision: 1, ..Default::default() };
+    let request = v1::SetRubricRequest { criteria, base_revision: 1, ..on("hw1") };
     apply(&mut rubric.class, |_| Request::SetRubric(request));
     assert_eq!(both(&rubric.class), [(10, true), (9, false)]);
     apply(&mut rubric.class, |_| recalculate(true));
@@ -385,14 +374,13 @@ fn regrade_uses_corrected_answer_key() {
         let mut content = item(ItemKind::Choice);
         (content.options[0].right, content.options[1].right) = (true, false);
         content.options.rotate_left(1);
-        let edit = v1::UpdateItemRequest { course: "cs101".into(), number: 1, content: Some(content), version: 1 };
-        let edited: v1::UpdateItemResponse = exam.class.world.run("ines", Body::UpdateItem(edit)).unwrap();
+        let edit = v1::UpdateItemRequest { number: 1, content: Some(content), version: 1, ..cs101() };
+        let edited = exam.class.send("ines", edit).unwrap();
         assert_eq!(edited.old_key_quizzes, ["q1"]);
 
         let regrade = Some(v1::ItemRegrade { item: 1, rule: v1::RegradeRule::NewKey.into(), ..Default::default() });
-        let (course, assignment, reason) = ("cs101".into(), "q1".into(), "wrong key".into());
         apply(&mut exam.class, |_| {
-            Request::RegradeItem(v1::RegradeItemRequest { course, assignment, regrade, reason, lower })
+            Request::RegradeItem(v1::RegradeItemRequest { regrade, reason: "wrong key".into(), lower, ..on("q1") })
         });
         assert_eq!(["ada", "bob"].map(|user| score(&exam.class, "q1", user).unwrap()), [(2, false), bob]);
         let shown = exam.attempt("ada", "", 1).unwrap().questions.remove(0);
@@ -414,35 +402,24 @@ fn regrade_accepts_score_before_or_after_deduction() {
         class.submit("ada", "first", "takes her late day", "").unwrap();
         class.advance(HOUR_MS);
         class.submit("ada", "hw1", "late", "").unwrap();
-        let choice = v1::ChooseAttemptRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            attempt: 2,
-            ..Default::default()
-        };
-        class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choice)).unwrap();
+        class.by("ada").choose_attempt("hw1", 2).unwrap();
         set_grade(&mut class, "hw1", "ada", 2, 8, false);
         assert_eq!(both(&class), [(6, false), (8, false)]);
 
-        let (course, body) = (|| "cs101".to_owned(), || "See part 2.".to_owned());
-        let ask = v1::RequestRegradeRequest {
-            course: course(),
-            assignment: "hw1".into(),
-            body: body(),
-            ..Default::default()
-        };
-        class.world.run::<v1::RequestRegradeResponse>("ada", Body::RequestRegrade(ask)).unwrap();
+        let body = || "See part 2.".to_owned();
+        let ask = v1::RequestRegradeRequest { body: body(), ..on("hw1") };
+        class.send("ada", ask).unwrap();
         let [score, entered_score] = [score, entered_score].map(|points: Option<i64>| points.map(|it| it * POINT));
         let decide = v1::DecideRegradeRequest {
-            course: course(),
             number: 1,
             grant: true,
             body: body(),
             score,
             entered_score,
             grade_revision: 1,
+            ..cs101()
         };
-        class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(decide)).unwrap();
+        class.send("ines", decide).unwrap();
         assert_eq!(both(&class).map(|(points, _)| points), expected);
     }
 }
@@ -501,11 +478,9 @@ fn points_for_submitting_are_awarded_automatically() {
 /// Returns `late_class` with `more` students. Each has a posted grade of 90 points minus a deduction of 20.
 pub(super) fn large_class(level: u32, more: usize) -> Class {
     let mut class = late_class(level);
-    let course_id = class.course_id.clone();
     for at in 0..more {
         let name = format!("s{at}");
-        let user_id = class.world.person(&name, AccountRights::default());
-        class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
+        class.add_student(&name);
         class.submit(&name, "hw1", "late", "").unwrap();
         set_grade(&mut class, "hw1", &name, 1, 90, false);
     }
@@ -559,8 +534,8 @@ fn anonymous_grading_hides_individual_scores_in_preview() {
 fn students_and_assistants_cannot_preview_rule_changes() {
     let class = late_class(10);
     let changes = vec![v1::RuleChange { request: Some(recalculate(true)) }];
-    let request = v1::PreviewRuleChangesRequest { course: "cs101".into(), changes, ..Default::default() };
+    let request = v1::PreviewRuleChangesRequest { changes, ..cs101() };
     for who in ["ada", "tom"] {
-        assert!(class.world.query(who, |view| preview_rule_changes(view, &request)).is_err(), "{who}");
+        assert!(class.ask(who, &request).is_err(), "{who}");
     }
 }

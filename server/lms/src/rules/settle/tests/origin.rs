@@ -1,11 +1,10 @@
 //! Nothing automatic replaces a person's score, and feedback changes neither a score nor its origin.
 
 use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, GradingPolicy, ItemKind};
 
 use super::{both, rubric_by_tests};
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, on};
 use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::grading::rubrics::fixture::criterion;
 use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item, settings, single, typed};
@@ -20,10 +19,7 @@ fn upload(class: &mut Class, users: &[&str], points: Option<i64>) {
         feedback: Some("Count again.".into()),
         ..Default::default()
     };
-    let students = users.iter().map(row).collect();
-    let request =
-        v1::GiveFeedbackRequest { course: "cs101".into(), assignment: "hw1".into(), students, ..Default::default() };
-    class.world.run::<v1::GiveFeedbackResponse>("ines", Body::GiveFeedback(request)).unwrap();
+    class.send("ines", v1::GiveFeedbackRequest { students: users.iter().map(row).collect(), ..on("hw1") }).unwrap();
 }
 
 fn points_and_feedback(class: &Class, slug: &str) -> (i64, String) {

@@ -1,9 +1,8 @@
 use lectern_grading::late_rule::LATE_DAYS;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::rule_change::Request;
 use lectern_proto::v1::{self, GradingPolicy};
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::fixture_late::rule;
 use crate::rules::settle::fixture::{apply, caches, daily, extend, new_policy, recalculate, score, set_grade, update};
 
@@ -83,7 +82,7 @@ fn erasing_student_leaves_teammates_grade_unchanged() {
     for (late_days, expected) in [(1, 8), (2, 10)] {
         let mut class = late_team(policy("all", LATE_DAYS, late_days));
         let request = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
-        class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
+        class.send("root", request).unwrap();
         class.advance(1_000);
         apply(&mut class, |_| recalculate(true));
         assert_eq!(score(&class, "lab", "bob"), Some((expected, false)));
@@ -102,19 +101,17 @@ fn team_resubmission_reuses_spent_late_days() {
 #[test]
 fn granting_late_day_affects_teammates_later_teams() {
     let mut class = late_team(policy("all", LATE_DAYS, 1));
-    let cy = class.world.person("cy", v1::AccountRights::default());
-    class.world.enroll(&class.course_id, &cy, v1::EnrollmentType::Student);
-    let (course, team_set, team) = ("cs101".into(), "labs".into(), "Alpha".into());
-    let request =
-        v1::SetTeamRequest { course, team_set, team, members: vec!["bob".into(), "cy".into()], ..Default::default() };
-    class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(request)).unwrap();
+    class.add_student("cy");
+    let (team_set, team) = ("labs".into(), "Alpha".into());
+    class
+        .send("ines", v1::SetTeamRequest { team_set, team, members: vec!["bob".into(), "cy".into()], ..cs101() })
+        .unwrap();
     class.submit_as_team("lab2");
     class.change_settings("lab2", |settings| settings.post_manually = true);
     submit_late(&mut class, "cy", "lab2", 1);
     assert_eq!(score(&class, "lab2", "cy"), Some((10, false)));
 
-    let (course, user, allowance) = ("cs101".into(), "ada".into(), LATE_DAYS.into());
-    let request = v1::GiveUnitsRequest { course, user, allowance, units: 1, reason: String::new() };
+    let request = v1::GiveUnitsRequest { user: "ada".into(), allowance: LATE_DAYS.into(), units: 1, ..cs101() };
     let preview = apply(&mut class, |_| Request::GiveUnits(request));
     assert_eq!((preview.up, preview.down, score(&class, "lab2", "cy")), (2, 2, Some((8, false))));
 }

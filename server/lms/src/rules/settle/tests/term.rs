@@ -6,7 +6,6 @@ use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::{self, EnrollmentState, GradingPolicy};
 
 use crate::fixture::{Class, HOUR_MS};
-use crate::handlers;
 use crate::requests::quizzes::fixture::{Exam, chosen};
 use crate::rules::settle::fixture::{daily, score, set_grade, stored};
 
@@ -26,7 +25,7 @@ fn run(class: &mut Class, body: Body) {
 }
 
 fn page(class: &Class, who: &str, user: &str) -> v1::GetStudentResponse {
-    class.world.query(who, |view| handlers::get_student(view, &request!(GetStudentRequest { user: user }))).unwrap()
+    class.ask(who, &request!(GetStudentRequest { user: user })).unwrap()
 }
 
 fn row(class: &Class, user: &str) -> v1::GradebookRow {
@@ -53,10 +52,9 @@ fn undo_ends_imported_excuse_and_keeps_extension() {
         let extension = due_at(class.world.now_ms + 9 * HOUR_MS);
         class.set_override("hw1", "ada", extension);
         let excuses = [v1::ExcusedWork { assignment: "hw1".into(), user: "ada".into() }];
-        let import =
-            Body::ChangeGrades(request!(ChangeGradesRequest { assignment: "hw1", what: what, excuses: excuses }));
-        assert_eq!(class.world.run::<()>("tom", import.clone()).unwrap_err(), "WRONG_ROLE");
-        let imported: v1::ChangeGradesResponse = class.world.run("ines", import).unwrap();
+        let import = request!(ChangeGradesRequest { assignment: "hw1", what: what, excuses: excuses });
+        assert_eq!(class.send("tom", import.clone()).unwrap_err(), "WRONG_ROLE");
+        let imported = class.send("ines", import).unwrap();
         assert!(row(&class, "ada").cells[0].excused);
         let undone = class.change_grades("", What::Undo(imported.change_id));
         assert_eq!(page(&class, "ines", "ada").dates[0].extension, Some(extension));
@@ -74,9 +72,9 @@ fn score_says_that_student_is_excused() {
     for (user, excused) in [("ada", true), ("bob", false)] {
         let import =
             request!(ChangeGradesRequest { assignment: "hw1", what: csv(&format!("{user},5")), preview: true });
-        let preview: v1::ChangeGradesResponse = class.world.run("tom", Body::ChangeGrades(import)).unwrap();
+        let preview = class.send("tom", import).unwrap();
         let typed = request!(SetGradeRequest { assignment: "hw1", user: user, score: POINT });
-        let saved: v1::SetGradeResponse = class.world.run("tom", Body::SetGrade(typed)).unwrap();
+        let saved = class.send("tom", typed).unwrap();
         assert_eq!([preview.changes[0].excused, saved.grade.unwrap().excused], [excused; 2]);
     }
 }
@@ -216,11 +214,11 @@ fn assistant_sees_no_late_days_during_anonymous_grading() {
     }
     assert_eq!(["tom", "ines"].map(|who| page(&class, who, "ada").dates[0].late_days), [0, 1]);
     let list = request!(ListSubmissionsRequest { assignment: "blind" });
-    let rows = class.world.query("tom", |view| handlers::list_submissions(view, &list)).unwrap().submissions;
+    let rows = class.ask("tom", &list).unwrap().submissions;
     let number = rows.into_iter().find(|it| it.attempts > 0).unwrap().submitter.unwrap().username;
     for (who, user, expected) in [("tom", &*number, 0), ("ada", "", 1)] {
         let get = request!(GetSubmissionRequest { assignment: "blind", user: user });
-        let work = class.world.query(who, |view| handlers::get_submission(view, &get)).unwrap();
+        let work = class.ask(who, &get).unwrap();
         assert_eq!(work.submission.unwrap().late_days, expected);
     }
 }
@@ -229,7 +227,7 @@ fn assistant_sees_no_late_days_during_anonymous_grading() {
 fn assistants_new_assignment_is_audited() {
     let mut class = Class::new();
     class.create_work("tom", "extra", |_| {}).unwrap();
-    let trail = class.world.query("ines", |view| handlers::list_audit(view, &request!(ListAuditRequest {}))).unwrap();
+    let trail = class.ask("ines", &request!(ListAuditRequest {})).unwrap();
     assert!(trail.entries.iter().any(|it| it.action == "assignment.create" && it.after == "100"));
 }
 
@@ -267,13 +265,11 @@ fn copy_keeps_meaning_of_formulas() {
         }
     }
     let get = request!(GetGradingPolicyRequest { course: "hist1" });
-    let meanings =
-        |class: &Class| class.world.query("root", |view| handlers::get_grading_policy(view, &get)).unwrap().meanings;
+    let meanings = |class: &Class| class.ask("root", &get).unwrap().meanings;
     assert_eq!(meanings(&class), ["final is a group: talk."]);
-    let bind = |course: &str, original: &str| {
-        Body::UpdateCourse(request!(UpdateCourseRequest { course: course, bind_formulas_like: original }))
-    };
-    assert!(class.world.run::<()>("ines", bind("cs101", "hist1")).is_err(), "she doesn't teach hist1");
-    class.world.run::<()>("root", bind("hist1", "cs101")).unwrap();
+    let bind =
+        |course: &str, original: &str| request!(UpdateCourseRequest { course: course, bind_formulas_like: original });
+    assert!(class.send("ines", bind("cs101", "hist1")).is_err(), "she doesn't teach hist1");
+    class.send("root", bind("hist1", "cs101")).unwrap();
     assert_eq!(meanings(&class), ["final is an assignment."]);
 }

@@ -1,15 +1,13 @@
 //! Tests that a long term doesn't make the home dearer, and that remembered results follow changes and time.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CourseState};
 
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::course::home::get_home;
+use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::requests::messages::notifications::MAX_AGE_MS;
 
 /// Returns ada's home, after comparing it with that of a node that remembers nothing.
 fn home(class: &mut Class) -> v1::GetHomeResponse {
-    let load = |class: &Class| class.world.query("ada", |view| get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let load = |class: &Class| class.view_of("ada").home().unwrap();
     let remembered = load(class);
     let probe = std::mem::take(&mut class.world.store.probe);
     assert_eq!(remembered, load(class));
@@ -19,24 +17,8 @@ fn home(class: &mut Class) -> v1::GetHomeResponse {
 
 fn rows_of_home(class: &Class, who: &str) -> usize {
     class.world.store.probe.take_rows();
-    class.world.query(who, |view| get_home(view, &v1::GetHomeRequest {})).unwrap();
+    class.view_of(who).home().unwrap();
     class.world.store.probe.take_rows()
-}
-
-fn post(class: &mut Class) {
-    let request = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: "Why?".into(),
-        body: "I wonder.".into(),
-        visibility: v1::ThreadVisibility::Course.into(),
-        ..Default::default()
-    };
-    class.world.run::<()>("ines", Body::CreateThread(request)).unwrap();
-}
-
-fn mark_read(class: &mut Class, thread_number: u64) {
-    let request = v1::MarkReadRequest { course: "cs101".into(), thread_number, ..Default::default() };
-    class.world.run::<()>("ada", Body::MarkRead(request)).unwrap();
 }
 
 fn play_week(class: &mut Class, week: u64) {
@@ -44,12 +26,10 @@ fn play_week(class: &mut Class, week: u64) {
     let slug = format!("hw{week}");
     class.assignment(&slug, 10, |_| {});
     class.submit("ada", &slug, "my work", "").unwrap();
-    let announcement =
-        v1::CreateAnnouncementRequest { course: "cs101".into(), title: slug.clone(), ..Default::default() };
-    class.world.run::<()>("ines", Body::CreateAnnouncement(announcement)).unwrap();
+    class.send("ines", v1::CreateAnnouncementRequest { title: slug.clone(), ..cs101() }).unwrap();
     for number in 1..=30 {
-        post(class);
-        mark_read(class, week * 30 + number);
+        class.by("ines").create_thread("Why?", "I wonder.", v1::ThreadVisibility::Course).unwrap();
+        class.by("ada").mark_thread_read(week * 30 + number).unwrap();
     }
 }
 
@@ -66,7 +46,7 @@ fn late_home_reads_as_few_rows_as_the_first() {
     assert_eq!(rows_of_home(&class, "ada"), first);
 
     // After a post, only the first reader of the class reads the threads.
-    post(&mut class);
+    class.by("ines").create_thread("Why?", "I wonder.", v1::ThreadVisibility::Course).unwrap();
     rows_of_home(&class, "bob");
     assert_eq!(rows_of_home(&class, "ada"), first + 1);
 
@@ -80,11 +60,11 @@ fn unread_count_follows_posts_and_reads() {
     let mut class = Class::new();
     let mut unread = 0;
     for number in 1..=40 {
-        post(&mut class);
+        class.by("ines").create_thread("Why?", "I wonder.", v1::ThreadVisibility::Course).unwrap();
         unread += 1;
         assert_eq!(home(&mut class).courses[0].unread_messages, unread);
         if [1, 2, 3, 30].contains(&number) {
-            mark_read(&mut class, number);
+            class.by("ada").mark_thread_read(number).unwrap();
             unread -= 1;
             assert_eq!(home(&mut class).courses[0].unread_messages, unread);
         }
@@ -100,14 +80,13 @@ fn home_follows_time_without_writes() {
         settings.lock_at_ms = Some(start_ms + 4 * HOUR_MS);
     });
     let material = v1::CreateMaterialRequest {
-        course: "cs101".into(),
         slug: "notes".into(),
         title: "Notes".into(),
         upload_id: class.upload("ines", &[("notes.md", b"Notes")]),
         release_at_ms: Some(start_ms + HOUR_MS),
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run::<()>("ines", Body::CreateMaterial(material)).unwrap();
+    class.send("ines", material).unwrap();
     let mut after = |elapsed_ms: i64| {
         class.world.now_ms = start_ms + elapsed_ms;
         let home = home(&mut class);

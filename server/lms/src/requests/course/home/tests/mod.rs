@@ -1,18 +1,18 @@
 mod growth;
 
-use lectern_proto::internal::v1::{ExtensionRequestRecord, command::Body};
+use lectern_proto::internal::v1::ExtensionRequestRecord;
 use lectern_proto::{
     POINT,
-    v1::{CourseState, EnrollmentType, ExtensionState, GetHomeRequest, ThreadVisibility},
+    v1::{CourseState, EnrollmentType, ExtensionState, ThreadVisibility},
 };
 
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::store::tables::Table;
 
 use super::*;
 
 fn home(class: &Class, who: &str) -> v1::GetHomeResponse {
-    class.world.query(who, |view| get_home(view, &GetHomeRequest {})).unwrap()
+    class.view_of(who).home().unwrap()
 }
 
 fn due(class: &Class, who: &str) -> Vec<(String, bool, bool)> {
@@ -20,18 +20,9 @@ fn due(class: &Class, who: &str) -> Vec<(String, bool, bool)> {
 }
 
 fn set_grade(class: &mut Class, assignment: &str, user: &str, post: bool) {
-    let (course, assignment) = ("cs101".to_owned(), assignment.to_owned());
-    let request = v1::SetGradeRequest {
-        course: course.clone(),
-        assignment: assignment.clone(),
-        user: user.into(),
-        score: 7 * POINT,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
+    class.by("tom").grade(assignment, user, 7).unwrap();
     if post {
-        let request = v1::PostGradesRequest { course, assignment, ..v1::PostGradesRequest::default() };
-        class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
+        class.by("ines").post_grades(assignment).unwrap();
     }
 }
 
@@ -129,17 +120,11 @@ fn home_omits_unposted_grades() {
     assert_eq!(home(&class, "ada").grades, []);
     assert_eq!(home(&class, "ada").courses[0].current_possible, 0);
     assert_eq!(home(&class, "ada").due[0].score, None, "the due list hides the unposted score");
-    post_hw1_grades(&mut class);
+    class.by("ines").post_grades("hw1").unwrap();
     assert_eq!(home(&class, "ada").due[0].score, Some(7 * POINT), "the due list shows the posted score");
     assert_eq!(home(&class, "bob").due[0].score, None);
     assert_eq!(home(&class, "ada").grades.len(), 1);
     assert_eq!(home(&class, "bob").grades, []);
-}
-
-fn post_hw1_grades(class: &mut Class) {
-    let request =
-        v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..v1::PostGradesRequest::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
 }
 
 #[test]
@@ -158,20 +143,8 @@ fn pending_work_and_unread_items_are_counted() {
             class.put(Table::PendingExtensionRequests, key, &request);
         }
     }
-    let announcement = v1::CreateAnnouncementRequest {
-        course: "cs101".into(),
-        title: "Welcome".into(),
-        ..v1::CreateAnnouncementRequest::default()
-    };
-    class.world.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement)).unwrap();
-    let question = v1::CreateThreadRequest {
-        course: "cs101".into(),
-        title: "Why?".into(),
-        body: "I wonder.".into(),
-        visibility: ThreadVisibility::Private.into(),
-        ..v1::CreateThreadRequest::default()
-    };
-    class.world.run::<v1::CreateThreadResponse>("ada", Body::CreateThread(question)).unwrap();
+    class.send("ines", v1::CreateAnnouncementRequest { title: "Welcome".into(), ..cs101() }).unwrap();
+    class.by("ada").create_thread("Why?", "I wonder.", ThreadVisibility::Private).unwrap();
 
     let tom = home(&class, "tom").courses.remove(0);
     let waiting = (tom.needs_grading, tom.open_threads, tom.pending_extension_requests);
@@ -203,13 +176,8 @@ fn marking_as_read_requires_exactly_one_existing_item() {
     let mut class = Class::new();
     let id = class.world.id();
     let mut mark = |thread_number, announcement_id: &str| {
-        let request = v1::MarkReadRequest {
-            course: "cs101".into(),
-            thread_number,
-            announcement_id: announcement_id.into(),
-            ..v1::MarkReadRequest::default()
-        };
-        class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(request)).unwrap_err()
+        let request = v1::MarkReadRequest { thread_number, announcement_id: announcement_id.into(), ..cs101() };
+        class.send("ada", request).unwrap_err()
     };
     assert_eq!(mark(0, ""), "INVALID_ARGUMENT");
     assert_eq!(mark(1, &id), "INVALID_ARGUMENT");

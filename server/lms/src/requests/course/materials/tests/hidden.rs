@@ -1,44 +1,37 @@
 //! Tests that students get no comments, and no pictures of texts that they can't read.
 
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{CourseState, ItemKind, ResultsWhen};
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
+use crate::fixture::{Class, HOUR_MS, cs101};
 use crate::requests::course::{courses, search};
 use crate::requests::coursework::assignments;
-use crate::requests::messages::{announcements, notifications};
+use crate::requests::messages::announcements;
 use crate::requests::quizzes::fixture::{Exam, add_items, item, settings, single};
 
 const COMMENTED: &str = "Count. <!-- eleventy -->";
 
 fn add(class: &mut Class, slug: &str, name: &str, content: &[u8], release_at_ms: Option<i64>) -> v1::Material {
     let request = v1::CreateMaterialRequest {
-        course: "cs101".into(),
         slug: slug.into(),
         title: slug.into(),
         upload_id: class.upload("tom", &[(name, content)]),
         release_at_ms,
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run::<v1::CreateMaterialResponse>("tom", Body::CreateMaterial(request)).unwrap().material.unwrap()
+    class.send("tom", request).unwrap().material.unwrap()
 }
 
 fn picture(class: &mut Class, slug: &str) -> v1::Material {
     add(class, slug, &format!("{slug}.png"), b"pixels", None)
 }
 
-fn list(class: &Class, who: &str) -> Vec<v1::Material> {
-    let request = v1::ListMaterialsRequest { course: "cs101".into(), ..Default::default() };
-    class.world.query(who, |view| list_materials(view, &request)).unwrap().materials
-}
-
 /// Also checks that the list, the lookup and the download agree.
 fn sees(class: &Class, who: &str, material: &v1::Material) -> bool {
-    let is_listed = list(class, who).iter().any(|it| it.slug == material.slug);
-    let request = v1::GetMaterialRequest { course: "cs101".into(), material: material.slug.clone() };
+    let is_listed = class.view_of(who).materials().unwrap().iter().any(|it| it.slug == material.slug);
+    let request = v1::GetMaterialRequest { material: material.slug.clone(), ..cs101() };
     let file_id = &material.file.as_ref().unwrap().file_id;
-    assert_eq!(class.world.query(who, |view| get_material(view, &request)).is_ok(), is_listed);
+    assert_eq!(class.ask(who, &request).is_ok(), is_listed);
     assert_eq!(class.world.query(who, |view| files::open_download(view, file_id)).is_ok(), is_listed);
     is_listed
 }
@@ -54,11 +47,10 @@ fn picture_is_released_with_its_page() {
     let seen = |class: &Class, who| pictures.each_ref().map(|it| sees(class, who, it));
     assert_eq!(seen(&class, "ada"), [false, true, false, true]);
     assert_eq!(seen(&class, "tom"), [true; 4]);
-    assert_eq!(list(&class, "tom")[1].used_by, ["material/lab", "material/solved"]);
-    assert_eq!(list(&class, "ada")[0].used_by, ["material/lab"]);
-    let request = v1::ListNotificationsRequest::default();
-    let news = class.world.query("ada", |view| notifications::list_notifications(view, &request)).unwrap();
-    assert_eq!(news.notifications.iter().map(|it| &it.material_slug).collect::<Vec<_>>(), ["lab"]);
+    assert_eq!(class.view_of("tom").materials().unwrap()[1].used_by, ["material/lab", "material/solved"]);
+    assert_eq!(class.view_of("ada").materials().unwrap()[0].used_by, ["material/lab"]);
+    let news = class.view_of("ada").notifications().unwrap();
+    assert_eq!(news.iter().map(|it| &it.material_slug).collect::<Vec<_>>(), ["lab"]);
     class.world.now_ms = soon;
     assert_eq!(seen(&class, "ada"), [true, true, false, true]);
 }
@@ -126,7 +118,7 @@ fn students_download_pages_without_comments() {
         let stored = add(&mut class, "lab", "lab.md", content, None).file.unwrap();
         let open =
             |class: &Class, who| class.world.query(who, |view| files::open_download(view, &stored.file_id)).unwrap();
-        let listed = list(&class, "ada").remove(0).file.unwrap();
+        let listed = class.view_of("ada").materials().unwrap().remove(0).file.unwrap();
         assert_eq!((listed.size, &listed.digest[..]), (7, &blake3::hash(b"Count. ").as_bytes()[..]));
         assert_eq!(open(&class, "ada"), files::Download { file: listed, content: files::Content::Redacted });
         assert_eq!(class.world.query("ada", |view| files::read_redacted(view, &stored.file_id)).unwrap(), b"Count. ");
@@ -139,26 +131,17 @@ fn students_download_pages_without_comments() {
 #[test]
 fn only_staff_read_comments_in_texts() {
     let mut class = Class::new();
-    let course = || "cs101".to_owned();
     class.assignment("walks", 10, |it| it.description = COMMENTED.into());
-    let syllabus = v1::UpdateCourseRequest { course: course(), syllabus: Some(COMMENTED.into()), ..Default::default() };
-    let updated: v1::UpdateCourseResponse = class.world.run("ines", Body::UpdateCourse(syllabus)).unwrap();
-    let post =
-        v1::CreateAnnouncementRequest { course: course(), title: "A".into(), body: COMMENTED.into(), sections: vec![] };
-    class.world.run::<v1::CreateAnnouncementResponse>("tom", Body::CreateAnnouncement(post)).unwrap();
+    let syllabus = v1::UpdateCourseRequest { syllabus: Some(COMMENTED.into()), ..cs101() };
+    let updated = class.send("ines", syllabus).unwrap();
+    class.by("tom").announce("A", COMMENTED).unwrap();
     let counts = |text: String| (text.matches("Count.").count(), text.matches("eleventy").count());
     for (who, comments) in [("ada", 0), ("tom", 3)] {
         let read = class.world.query(who, |view| {
             Ok((
-                courses::get_course(view, &v1::GetCourseRequest { course: course() })?,
-                assignments::list_assignments(
-                    view,
-                    &v1::ListAssignmentsRequest { course: course(), ..Default::default() },
-                )?,
-                announcements::list_announcements(
-                    view,
-                    &v1::ListAnnouncementsRequest { course: course(), ..Default::default() },
-                )?,
+                courses::get_course(view, &v1::GetCourseRequest { ..cs101() })?,
+                assignments::list_assignments(view, &v1::ListAssignmentsRequest { ..cs101() })?,
+                announcements::list_announcements(view, &v1::ListAnnouncementsRequest { ..cs101() })?,
             ))
         });
         assert_eq!(counts(format!("{read:?}")), (3, comments), "{who}");
@@ -176,14 +159,8 @@ fn release_by_hand_is_recorded() {
     let soon = class.world.now_ms + HOUR_MS;
     add(&mut class, "solved", "solved.md", b"42", None);
     let release = |class: &mut Class, at_ms| {
-        let request = v1::UpdateMaterialRequest {
-            course: "cs101".into(),
-            material: "solved".into(),
-            release_at_ms: Some(at_ms),
-            ..Default::default()
-        };
-        let updated: v1::UpdateMaterialResponse = class.world.run("ines", Body::UpdateMaterial(request)).unwrap();
-        updated.material.unwrap().released_by_hand
+        let request = v1::UpdateMaterialRequest { material: "solved".into(), release_at_ms: Some(at_ms), ..cs101() };
+        class.send("ines", request).unwrap().material.unwrap().released_by_hand
     };
     assert_eq!([0, soon, 0, 0, soon].map(|at| release(&mut class, at)), [false, false, true, true, false]);
     class.world.set_feature_level(levels::HIDDEN_MATERIAL - 1);

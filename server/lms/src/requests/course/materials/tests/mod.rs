@@ -1,53 +1,41 @@
 mod hidden;
 
 use lectern_proto::internal::v1::Advance;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::CourseState;
 
 use super::*;
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::course::materials::openings::list_openings;
-
-type TestResult<T> = std::result::Result<T, String>;
+use crate::fixture::{Class, HOUR_MS, RunResult, cs101};
 
 fn create_module(class: &mut Class, name: &str, release_at_ms: Option<i64>) -> v1::Module {
-    let request = v1::CreateModuleRequest { course: "cs101".into(), name: name.into(), release_at_ms };
-    class.world.run::<v1::CreateModuleResponse>("tom", Body::CreateModule(request)).unwrap().module.unwrap()
+    class.send("tom", v1::CreateModuleRequest { name: name.into(), release_at_ms, ..cs101() }).unwrap().module.unwrap()
 }
 
 fn create(
     class: &mut Class,
     file: &str,
     change: impl FnOnce(&mut v1::CreateMaterialRequest),
-) -> TestResult<v1::Material> {
+) -> RunResult<v1::Material> {
     let upload_id = class.upload("tom", &[(file, b"content")]);
     let mut request = v1::CreateMaterialRequest {
-        course: "cs101".into(),
         slug: file.split('.').next().unwrap().into(),
         title: format!("Title of {file}"),
         upload_id,
-        ..v1::CreateMaterialRequest::default()
+        ..cs101()
     };
     change(&mut request);
-    let created: v1::CreateMaterialResponse = class.world.run("tom", Body::CreateMaterial(request))?;
-    Ok(created.material.unwrap())
+    Ok(class.send("tom", request)?.material.unwrap())
 }
 
-fn update(class: &mut Class, request: v1::UpdateMaterialRequest) -> TestResult<v1::Material> {
-    let request = v1::UpdateMaterialRequest { course: "cs101".into(), ..request };
-    let updated: v1::UpdateMaterialResponse = class.world.run("tom", Body::UpdateMaterial(request))?;
-    Ok(updated.material.unwrap())
+fn update(class: &mut Class, request: v1::UpdateMaterialRequest) -> RunResult<v1::Material> {
+    Ok(class.send("tom", v1::UpdateMaterialRequest { course: "cs101".into(), ..request })?.material.unwrap())
 }
 
 fn visible_slugs(class: &Class, who: &str) -> Vec<String> {
-    let request = v1::ListMaterialsRequest { course: "cs101".into(), ..v1::ListMaterialsRequest::default() };
-    let listed = class.world.query(who, |view| list_materials(view, &request)).unwrap();
-    listed.materials.into_iter().map(|material| material.slug).collect()
+    class.view_of(who).materials().unwrap().into_iter().map(|material| material.slug).collect()
 }
 
-fn get(class: &Class, who: &str, material: &str) -> TestResult<v1::Material> {
-    let request = v1::GetMaterialRequest { course: "cs101".into(), material: material.into() };
-    Ok(class.world.query(who, |view| get_material(view, &request))?.material.unwrap())
+fn get(class: &Class, who: &str, material: &str) -> RunResult<v1::Material> {
+    Ok(class.ask(who, &v1::GetMaterialRequest { material: material.into(), ..cs101() })?.material.unwrap())
 }
 
 /// Both the material and its module must be released.
@@ -60,7 +48,7 @@ fn student_sees_only_released_materials() {
     create(&mut class, "dated.pdf", |request| request.release_at_ms = soon).unwrap();
     let inside = create(&mut class, "inside.txt", |request| request.module_id = week2.module_id).unwrap();
     let file_id = inside.file.unwrap().file_id;
-    let pages = v1::ReadPagesRequest { course: "cs101".into(), material: "inside".into(), ..Default::default() };
+    let pages = v1::ReadPagesRequest { material: "inside".into(), ..cs101() };
     assert_eq!(visible_slugs(&class, "ada"), ["open"]);
     assert_eq!(visible_slugs(&class, "tom"), ["open", "dated", "inside"]);
     for hidden in ["dated", "inside", &inside.material_id] {
@@ -68,8 +56,7 @@ fn student_sees_only_released_materials() {
     }
     assert_eq!(class.world.query("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
     assert_eq!(class.world.query("ada", |view| material_file(view, &pages)).unwrap_err(), "NOT_FOUND");
-    let request = v1::ListModulesRequest { course: "cs101".into(), ..Default::default() };
-    assert_eq!(class.world.query("ada", |view| list_modules(view, &request)).unwrap().modules, []);
+    assert_eq!(class.ask("ada", &v1::ListModulesRequest { ..cs101() }).unwrap().modules, []);
 
     class.world.now_ms += HOUR_MS;
     assert_eq!(visible_slugs(&class, "ada"), ["open", "dated", "inside"]);
@@ -89,21 +76,14 @@ fn watchers_are_notified_at_release_time() {
     assert_eq!(creation_event.audience, Audience::Staff);
     // Postponing the release leaves a stale entry in the schedule. No event may be sent when that entry comes due.
     let moved = Some(soon + HOUR_MS);
-    update(
-        &mut class,
-        v1::UpdateMaterialRequest {
-            material: "a".into(),
-            release_at_ms: moved,
-            ..v1::UpdateMaterialRequest::default()
-        },
-    )
-    .unwrap();
+    update(&mut class, v1::UpdateMaterialRequest { material: "a".into(), release_at_ms: moved, ..Default::default() })
+        .unwrap();
     let was_notified = |class: &Class| class.world.events.iter().any(|event| event.id == material.material_id);
     class.world.now_ms = soon;
-    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    class.send("", Advance::default()).unwrap();
     assert!(!was_notified(&class));
     class.world.now_ms = soon + HOUR_MS;
-    class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    class.send("", Advance::default()).unwrap();
     assert!(was_notified(&class));
     assert_eq!(class.world.events[0].audience, Audience::Course);
 }
@@ -120,11 +100,11 @@ fn lists_materials_by_module_and_position() {
     let first = v1::UpdateMaterialRequest { material: "c".into(), position: Some(0), ..Default::default() };
     update(&mut class, first).unwrap();
     assert_eq!(visible_slugs(&class, "ada"), ["d", "c", "b", "a"]);
-    let mut request = v1::ListMaterialsRequest { course: "cs101".into(), page_size: 3, ..Default::default() };
-    let page = class.world.query("ada", |view| list_materials(view, &request)).unwrap();
+    let mut request = v1::ListMaterialsRequest { page_size: 3, ..cs101() };
+    let page = class.ask("ada", &request).unwrap();
     assert_eq!(page.materials.len(), 3);
     request.page_token = page.next_page_token;
-    let page = class.world.query("ada", |view| list_materials(view, &request)).unwrap();
+    let page = class.ask("ada", &request).unwrap();
     assert_eq!((&*page.materials[0].slug, &*page.next_page_token), ("a", ""));
 }
 
@@ -156,8 +136,7 @@ fn rejects_invalid_material_requests() {
     let other_users_upload = class.upload("ines", &[("a", b"x")]);
     assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = other_users_upload).unwrap_err(), "NOT_FOUND");
     for (who, reason) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
-        let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
-        let refused = class.world.run::<v1::DeleteMaterialResponse>(who, Body::DeleteMaterial(request));
+        let refused = class.send(who, v1::DeleteMaterialRequest { material: "a".into(), ..cs101() });
         assert_eq!(refused.unwrap_err(), reason, "{who}");
     }
 }
@@ -171,8 +150,7 @@ fn replacing_or_deleting_material_removes_file() {
     let after = update(&mut class, request).unwrap();
     assert_eq!((after.kind(), &*after.file.as_ref().unwrap().name), (MaterialKind::Markdown, "new.md"));
     assert_eq!(class.world.query("tom", |view| files::open_file(view, &before.file_id)).unwrap_err(), "NOT_FOUND");
-    let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
-    class.world.run::<v1::DeleteMaterialResponse>("tom", Body::DeleteMaterial(request)).unwrap();
+    class.send("tom", v1::DeleteMaterialRequest { material: "a".into(), ..cs101() }).unwrap();
     class.advance(0);
     for table in [Table::Materials, Table::MaterialsBySlug, Table::Files, Table::Chunks, Table::ChunkHolds] {
         assert_eq!(class.world.store.len(table), 0, "{table:?}");
@@ -186,8 +164,7 @@ fn only_empty_module_can_be_deleted() {
     let week1 = create_module(&mut class, "Week 1", None).module_id;
     create(&mut class, "a.pdf", |request| request.module_id.clone_from(&week1)).unwrap();
     let delete = |class: &mut Class, who: &str| {
-        let request = v1::DeleteModuleRequest { course: "cs101".into(), module_id: week1.clone() };
-        class.world.run::<v1::DeleteModuleResponse>(who, Body::DeleteModule(request)).map(|_| ())
+        class.send(who, v1::DeleteModuleRequest { module_id: week1.clone(), ..cs101() }).map(|_| ())
     };
     assert_eq!(delete(&mut class, "tom"), Err("WRONG_STATE".into()));
     let remove_from_module =
@@ -205,8 +182,7 @@ fn student_who_reopens_material_is_counted_once() {
     let mut class = Class::new();
     create(&mut class, "a.pdf", |_| {}).unwrap();
     for who in ["ada", "ada", "bob", "tom"] {
-        let request = v1::MarkOpenedRequest { course: "cs101".into(), material: "a".into() };
-        class.world.run::<v1::MarkOpenedResponse>(who, Body::MarkOpened(request)).unwrap();
+        class.send(who, v1::MarkOpenedRequest { material: "a".into(), ..cs101() }).unwrap();
     }
     assert!(get(&class, "ada", "a").unwrap().opened);
     assert_eq!(get(&class, "ada", "a").unwrap().opened_count, 0, "the open count is hidden from students");
@@ -221,17 +197,12 @@ fn staff_see_when_students_first_opened_material() {
     let begin = class.world.now_ms;
     for who in ["bob", "ada", "bob"] {
         class.world.now_ms += 1;
-        let request = v1::MarkOpenedRequest { course: "cs101".into(), material: "a".into() };
-        class.world.run::<v1::MarkOpenedResponse>(who, Body::MarkOpened(request)).unwrap();
+        class.send(who, v1::MarkOpenedRequest { material: "a".into(), ..cs101() }).unwrap();
     }
-    let openings = |who: &str, page_token: &str| -> TestResult<(Vec<(String, i64)>, String)> {
-        let request = v1::ListOpeningsRequest {
-            course: "cs101".into(),
-            material: "a".into(),
-            page_size: 1,
-            page_token: page_token.into(),
-        };
-        let page = class.world.query(who, |view| list_openings(view, &request))?;
+    let openings = |who: &str, page_token: &str| -> RunResult<(Vec<(String, i64)>, String)> {
+        let request =
+            v1::ListOpeningsRequest { material: "a".into(), page_size: 1, page_token: page_token.into(), ..cs101() };
+        let page = class.ask(who, &request)?;
         let opened = page.openings.into_iter().map(|it| (it.student.unwrap().username, it.opened_at_ms - begin));
         Ok((opened.collect(), page.next_page_token))
     };
@@ -250,9 +221,9 @@ fn refuses_update_of_stale_revision() {
     assert_eq!(update(&mut class, request.clone()).unwrap().revision, 1);
     assert_eq!(update(&mut class, request).unwrap_err(), "STALE_REVISION");
 
-    let (course, module_id) = ("cs101".to_owned(), create_module(&mut class, "Week 1", None).module_id);
-    let request = v1::UpdateModuleRequest { course, module_id, base_revision: Some(0), ..Default::default() };
-    let mut send = || class.world.run::<v1::UpdateModuleResponse>("tom", Body::UpdateModule(request.clone()));
+    let module_id = create_module(&mut class, "Week 1", None).module_id;
+    let request = v1::UpdateModuleRequest { module_id, base_revision: Some(0), ..cs101() };
+    let mut send = || class.send("tom", request.clone());
     assert_eq!(send().unwrap().module.unwrap().revision, 1);
     assert_eq!(send().unwrap_err(), "STALE_REVISION");
 }

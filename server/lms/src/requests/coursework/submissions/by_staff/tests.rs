@@ -1,9 +1,6 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, SubmissionType};
 
-use crate::fixture::{Class, HOUR_MS};
-use crate::requests::coursework::attempts;
-use crate::requests::grading::audit;
+use crate::fixture::{Class, HOUR_MS, on};
 use crate::rules::usage;
 use crate::store::keys::key1;
 use crate::store::{StoreExt, tables};
@@ -20,46 +17,29 @@ fn class() -> Class {
 }
 
 fn request() -> v1::SubmitForStudentRequest {
-    v1::SubmitForStudentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        text: "my essay".into(),
-        reason: "mailed it".into(),
-        ..v1::SubmitForStudentRequest::default()
-    }
-}
-
-fn submit(
-    class: &mut Class,
-    who: &str,
-    request: v1::SubmitForStudentRequest,
-) -> Result<v1::SubmitForStudentResponse, String> {
-    class.world.run(who, Body::SubmitForStudent(request))
+    v1::SubmitForStudentRequest { user: "ada".into(), text: "my essay".into(), reason: "mailed it".into(), ..on("hw1") }
 }
 
 fn submission(class: &Class, who: &str) -> v1::Submission {
-    let request = v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.query(who, |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap()
+    class.view_of(who).my_submission("hw1").unwrap().submission.unwrap()
 }
 
 #[test]
 fn submission_time_given_by_staff_decides_lateness() {
     let mut class = class();
-    assert!(submit(&mut class, "tom", request()).unwrap().late);
+    assert!(class.send("tom", request()).unwrap().late);
     let submitted_at_ms = Some(class.world.now_ms - 2 * HOUR_MS);
-    let second = submit(&mut class, "tom", v1::SubmitForStudentRequest { submitted_at_ms, ..request() }).unwrap();
+    let second = class.send("tom", v1::SubmitForStudentRequest { submitted_at_ms, ..request() }).unwrap();
     assert_eq!((second.attempt, second.late, second.counted.unwrap().attempt), (2, false, 2));
 }
 
 #[test]
 fn staff_member_who_submitted_is_recorded() {
     let mut class = class();
-    submit(&mut class, "tom", request()).unwrap();
+    class.send("tom", request()).unwrap();
     let by_staff = submission(&class, "ada").by_staff.unwrap();
     assert_eq!((&*by_staff.staff.unwrap().username, &*by_staff.reason), ("tom", "mailed it"));
-    let list = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-    let entries = class.world.query("ines", |view| audit::list_audit(view, &list)).unwrap().entries;
+    let entries = class.view_of("ines").audit().unwrap();
     assert!(entries.iter().any(|it| it.action == "submission.by-staff" && it.reason == "mailed it"), "{entries:?}");
 }
 
@@ -67,7 +47,7 @@ fn staff_member_who_submitted_is_recorded() {
 fn files_uploaded_by_staff_belong_to_the_student() {
     let mut class = class();
     let upload_id = class.upload("tom", &[("main.py", &b"print(1)"[..])]);
-    submit(&mut class, "tom", v1::SubmitForStudentRequest { text: String::new(), upload_id, ..request() }).unwrap();
+    class.send("tom", v1::SubmitForStudentRequest { text: String::new(), upload_id, ..request() }).unwrap();
     let file_id = submission(&class, "ada").files.remove(0).file_id;
     assert_eq!(class.world.store.record(tables::Files, &key1(&file_id)).unwrap().unwrap().owner_user_id, class.ada);
     assert_eq!(usage::student_bytes(&class.world.store, &class.course_id, &class.ada).unwrap(), 8);
@@ -77,7 +57,7 @@ fn files_uploaded_by_staff_belong_to_the_student() {
 fn invalid_or_unauthorised_staff_submissions_are_rejected() {
     let mut class = class();
     let (upload_id, future) = (class.upload("tom", &[("main.exe", &b"MZ"[..])]), Some(class.world.now_ms + HOUR_MS));
-    assert_eq!(submit(&mut class, "bob", request()).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.send("bob", request()).unwrap_err(), "WRONG_ROLE");
     for bad in [
         v1::SubmitForStudentRequest { reason: String::new(), ..request() },
         v1::SubmitForStudentRequest { text: String::new(), ..request() },
@@ -85,9 +65,9 @@ fn invalid_or_unauthorised_staff_submissions_are_rejected() {
         v1::SubmitForStudentRequest { user: "eve".into(), ..request() },
         v1::SubmitForStudentRequest { upload_id, ..request() },
     ] {
-        assert!(submit(&mut class, "tom", bad.clone()).is_err(), "{bad:?}");
+        assert!(class.send("tom", bad.clone()).is_err(), "{bad:?}");
     }
     class.move_to("bob", "B");
     class.limit_to("tom", &["B"]);
-    assert!(submit(&mut class, "tom", request()).is_err());
+    assert!(class.send("tom", request()).is_err());
 }

@@ -1,53 +1,36 @@
 use lectern_proto::internal::v1::command::Body;
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::coursework::attempts;
+use crate::fixture::{Class, RunResult, on};
 use crate::store::levels;
-
-type Outcome<T> = std::result::Result<T, String>;
 
 /// Creates a class in which Ada has submitted a two-line text that isn't graded yet.
 fn class() -> Class {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    let request = v1::SubmitRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        text: "one\ntwo\n".into(),
-        ..v1::SubmitRequest::default()
-    };
-    class.world.run::<v1::SubmitResponse>("ada", Body::Submit(request)).unwrap();
+    class.by("ada").submit("hw1", "one\ntwo\n").unwrap();
     assert!(!hw1.is_empty());
     class
 }
 
 fn on_line(line: u32, text: &str, comment_id: &str) -> v1::CommentOnLineRequest {
     v1::CommentOnLineRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
         user: "ada".into(),
         attempt: 1,
         line,
         text: text.into(),
         comment_id: comment_id.into(),
-        ..v1::CommentOnLineRequest::default()
+        ..on("hw1")
     }
 }
 
-fn comment(class: &mut Class, who: &str, request: v1::CommentOnLineRequest) -> Outcome<Vec<v1::LineComment>> {
-    class.world.run::<v1::CommentOnLineResponse>(who, Body::CommentOnLine(request)).map(|answer| answer.comments)
+fn comment(class: &mut Class, who: &str, request: v1::CommentOnLineRequest) -> RunResult<Vec<v1::LineComment>> {
+    class.send(who, request).map(|answer| answer.comments)
 }
 
 /// Returns the line number and text of each comment that `who` can see.
 fn visible_comments(class: &Class, who: &str) -> Vec<(u32, String)> {
-    let request = v1::GetSubmissionRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        ..v1::GetSubmissionRequest::default()
-    };
-    let answer = class.world.query(who, |view| attempts::get_submission(view, &request)).unwrap();
+    let answer = class.view_of(who).submission_of("hw1", "ada").unwrap();
     answer.submission.unwrap().line_comments.into_iter().map(|it| (it.line, it.text)).collect()
 }
 
@@ -58,17 +41,9 @@ fn student_sees_comments_once_grade_is_posted() {
     comment(&mut class, "ines", on_line(1, "Good.", "")).unwrap();
     let both = vec![(1, "Good.".to_owned()), (2, "Why two?".to_owned())];
     assert_eq!((visible_comments(&class, "tom"), visible_comments(&class, "ada")), (both.clone(), Vec::new()));
-    let grade = v1::SetGradeRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: "ada".into(),
-        attempt: 1,
-        ..v1::SetGradeRequest::default()
-    };
-    class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade)).unwrap();
+    class.send("tom", v1::SetGradeRequest { user: "ada".into(), attempt: 1, ..on("hw1") }).unwrap();
     assert_eq!(visible_comments(&class, "ada"), Vec::new());
-    let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
+    class.by("ines").post_grades("hw1").unwrap();
     assert_eq!(visible_comments(&class, "ada"), both);
 }
 

@@ -1,20 +1,13 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::Class;
+use crate::fixture::{Class, RunResult, cs101};
 
-type Outcome<T> = std::result::Result<T, String>;
-
-fn save(class: &mut Class, who: &str, comment_id: &str, text: &str, shared: bool) -> Outcome<String> {
-    let request =
-        v1::SaveCommentRequest { course: "cs101".into(), comment_id: comment_id.into(), text: text.into(), shared };
-    let answer: v1::SaveCommentResponse = class.world.run(who, Body::SaveComment(request))?;
-    Ok(answer.comment.unwrap().comment_id)
+fn save(class: &mut Class, who: &str, comment_id: &str, text: &str, shared: bool) -> RunResult<String> {
+    let request = v1::SaveCommentRequest { comment_id: comment_id.into(), text: text.into(), shared, ..cs101() };
+    Ok(class.send(who, request)?.comment.unwrap().comment_id)
 }
 
-fn visible_comments(class: &Class, who: &str) -> Outcome<Vec<String>> {
-    let request = v1::ListCommentsRequest { course: "cs101".into() };
-    let comments = class.world.query(who, |view| list_comments(view, &request))?.comments;
+fn visible_comments(class: &Class, who: &str) -> RunResult<Vec<String>> {
+    let comments = class.ask(who, &v1::ListCommentsRequest { ..cs101() })?.comments;
     Ok(comments.into_iter().map(|comment| comment.text).collect())
 }
 
@@ -42,8 +35,8 @@ fn ta_cannot_change_instructor_comments() {
     assert_eq!(save(&mut class, "tom", &private, "x", false).unwrap_err(), "NOT_FOUND");
     assert_eq!(save(&mut class, "tom", &shared, "x", true).unwrap_err(), "WRONG_ROLE");
     assert_eq!(save(&mut class, "tom", "", "  ", true).unwrap_err(), "INVALID_ARGUMENT");
-    let delete = v1::DeleteCommentRequest { course: "cs101".into(), comment_id: shared };
-    assert_eq!(class.world.run::<()>("tom", Body::DeleteComment(delete.clone())).unwrap_err(), "WRONG_ROLE");
-    class.world.run::<()>("ines", Body::DeleteComment(delete)).unwrap();
+    let delete = v1::DeleteCommentRequest { comment_id: shared, ..cs101() };
+    assert_eq!(class.send("tom", delete.clone()).unwrap_err(), "WRONG_ROLE");
+    class.send("ines", delete).unwrap();
     assert_eq!(visible_comments(&class, "tom").unwrap(), Vec::<String>::new());
 }

@@ -1,9 +1,5 @@
-use lectern_proto::internal::v1::command::Body;
-
 use super::*;
-use crate::fixture::Class;
-
-type RunResult<T> = std::result::Result<T, String>;
+use crate::fixture::{Class, RunResult, on};
 
 fn class() -> Class {
     let mut class = Class::new();
@@ -12,13 +8,7 @@ fn class() -> Class {
 }
 
 fn hold(class: &mut Class, who: &str, user: &str) -> RunResult<Vec<String>> {
-    let request = v1::HoldGradingRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: user.into(),
-        ..v1::HoldGradingRequest::default()
-    };
-    class.world.run::<v1::HoldGradingResponse>(who, Body::HoldGrading(request)).map(|it| describe(it.holds))
+    class.send(who, v1::HoldGradingRequest { user: user.into(), ..on("hw1") }).map(|it| describe(it.holds))
 }
 
 fn describe(holds: Vec<v1::GradingHold>) -> Vec<String> {
@@ -27,8 +17,7 @@ fn describe(holds: Vec<v1::GradingHold>) -> Vec<String> {
 }
 
 fn list_holds(class: &Class, who: &str) -> RunResult<Vec<String>> {
-    let request = v1::ListGradingHoldsRequest { course: "cs101".into(), assignment: "hw1".into() };
-    class.world.query(who, |view| list_grading_holds(view, &request)).map(|it| describe(it.holds))
+    class.ask(who, &v1::ListGradingHoldsRequest { ..on("hw1") }).map(|it| describe(it.holds))
 }
 
 #[test]

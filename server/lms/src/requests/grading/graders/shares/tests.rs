@@ -1,37 +1,25 @@
-use lectern_proto::POINT;
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::EnrollmentType;
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::coursework::attempts;
-use crate::requests::grading::graders::get_grading_progress;
-
-type RunResult<T> = std::result::Result<T, String>;
+use crate::fixture::{Class, RunResult, cs101, on};
 
 /// Creates a class with seven students: ada, bob and five more. The staff are tom and ines.
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     for at in 1..=5 {
-        let user_id = class.world.person(&format!("s{at}"), v1::AccountRights::default());
-        class.world.enroll(&class.course_id.clone(), &user_id, EnrollmentType::Student);
+        class.add_student(&format!("s{at}"));
     }
     class
 }
 
 fn request(graders: &[&str]) -> v1::AssignGradersRequest {
-    v1::AssignGradersRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        graders: graders.iter().map(ToString::to_string).collect(),
-        ..v1::AssignGradersRequest::default()
-    }
+    v1::AssignGradersRequest { graders: graders.iter().map(ToString::to_string).collect(), ..on("hw1") }
 }
 
 /// Assigns graders. Returns the number of students whose grader changed, and each grader's student count.
 fn assign(class: &mut Class, who: &str, request: v1::AssignGradersRequest) -> RunResult<(u32, Vec<(String, u32)>)> {
-    let answer: v1::AssignGradersResponse = class.world.run(who, Body::AssignGraders(request))?;
+    let answer = class.send(who, request)?;
     let count = |it: v1::GraderProgress| (it.grader.unwrap().username, it.students);
     Ok((answer.changed, answer.progress.unwrap().graders.into_iter().map(count).collect()))
 }
@@ -45,8 +33,7 @@ fn counts(tom: u32, ines: u32) -> Vec<(String, u32)> {
 fn students_are_distributed_evenly() {
     let mut class = class();
     assert_eq!(assign(&mut class, "ines", request(&["tom", "ines"])).unwrap(), (7, counts(4, 3)));
-    let user_id = class.world.person("late", v1::AccountRights::default());
-    class.world.enroll(&class.course_id.clone(), &user_id, EnrollmentType::Student);
+    class.add_student("late");
     assert_eq!(assign(&mut class, "ines", request(&["tom", "ines"])).unwrap(), (1, counts(4, 4)));
     // Reassign one student, then assign all students to one grader, then unassign them all.
     let ada = v1::AssignGradersRequest { users: vec!["ada".into()], ..request(&["ines"]) };
@@ -58,9 +45,8 @@ fn students_are_distributed_evenly() {
 }
 
 fn set_state(class: &mut Class, who: &str, state: v1::EnrollmentState) {
-    let (course, user, state) = ("cs101".into(), who.into(), Some(state.into()));
-    let update = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(update)).unwrap();
+    let (user, state) = (who.into(), Some(state.into()));
+    class.send("ines", v1::UpdateEnrollmentRequest { user, state, ..cs101() }).unwrap();
 }
 
 #[test]
@@ -75,12 +61,9 @@ fn students_of_former_grader_become_unassigned() {
     let mut class = class();
     assign(&mut class, "ines", request(&["tom", "ines"])).unwrap();
     set_state(&mut class, "tom", v1::EnrollmentState::Inactive);
-    let progress_request = v1::GetGradingProgressRequest { course: "cs101".into(), assignment: "hw1".into() };
-    let progress = class.world.query("ines", |view| get_grading_progress(view, &progress_request)).unwrap();
+    let progress = class.ask("ines", &v1::GetGradingProgressRequest { ..on("hw1") }).unwrap();
     assert_eq!((progress.unassigned, progress.graders[0].students), (4, 3));
-    let list_request =
-        v1::ListSubmissionsRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let listed = class.world.query("ines", |view| attempts::list_submissions(view, &list_request)).unwrap().submissions;
+    let listed = class.view_of("ines").submissions("hw1").unwrap();
     assert_eq!(listed.iter().filter(|row| row.graded_by.is_some()).count(), 3);
     assert_eq!(assign(&mut class, "ines", request(&["ines"])).unwrap(), (4, vec![("ines".into(), 7)]));
 }
@@ -90,13 +73,12 @@ fn students_of_former_grader_become_unassigned() {
 fn assigns_grader_by_section() {
     let mut class = class();
     let enroll = v1::EnrollRequest {
-        course: "cs101".into(),
         user: "eve".into(),
         r#type: EnrollmentType::Student.into(),
         section: "B".into(),
-        ..Default::default()
+        ..cs101()
     };
-    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll)).unwrap();
+    class.send("ines", enroll).unwrap();
     let section = v1::SectionGrader { section: "B".into(), grader: "tom".into() };
     let by_section = v1::AssignGradersRequest { sections: vec![section], ..request(&["ines"]) };
     assert_eq!(assign(&mut class, "ines", by_section).unwrap(), (8, counts(1, 7)));
@@ -106,8 +88,7 @@ fn assigns_grader_by_section() {
 fn anonymous_grading_shuffles_students() {
     let mut class = class();
     for at in 6..=40 {
-        let user_id = class.world.person(&format!("s{at}"), v1::AccountRights::default());
-        class.world.enroll(&class.course_id.clone(), &user_id, EnrollmentType::Student);
+        class.add_student(&format!("s{at}"));
     }
     class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     let graders_alternate = |class: &mut Class, slug: &str| {
@@ -138,32 +119,20 @@ fn progress_includes_graded_and_waiting_work() {
     class.submission(&hw1, &bob, 1, false);
     assign(&mut class, "ines", request(&["tom"])).unwrap();
     for (user, attempt, score) in [("ada", 1, 7), ("s1", 0, 4)] {
-        let grade = v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            user: user.into(),
-            score: score * POINT,
-            attempt,
-            ..v1::SetGradeRequest::default()
-        };
-        class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(grade)).unwrap();
+        class.by("ines").grade_attempt("hw1", user, attempt, score).unwrap();
     }
-    let request = v1::GetGradingProgressRequest { course: "cs101".into(), assignment: "hw1".into() };
-    let progress = class.world.query("tom", |view| get_grading_progress(view, &request)).unwrap();
+    let request = v1::GetGradingProgressRequest { ..on("hw1") };
+    let progress = class.ask("tom", &request).unwrap();
     let (ines, tom) = (&progress.graders[0], &progress.graders[1]);
     assert_eq!((ines.students, ines.given, ines.mean), (0, 2, Some(55_000)));
     assert_eq!((tom.students, tom.graded, tom.waiting, tom.given, tom.mean), (7, 2, 1, 0, None));
-    assert_eq!(class.world.query("ada", |view| get_grading_progress(view, &request)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.ask("ada", &request).unwrap_err(), "WRONG_ROLE");
 }
 
 /// Returns a user's unread grading notifications, as pairs of assignment slug and student count.
 fn unread_notifications(class: &Class, who: &str) -> Vec<(String, u32)> {
-    let request = v1::ListNotificationsRequest { unread_only: true, ..v1::ListNotificationsRequest::default() };
-    let response = class
-        .world
-        .query(who, |view| crate::requests::messages::notifications::list_notifications(view, &request))
-        .unwrap();
-    let grading = response.notifications.into_iter().filter(|it| it.kind() == v1::NotificationKind::Grading);
+    let response = class.view_of(who).unread_notifications().unwrap();
+    let grading = response.into_iter().filter(|it| it.kind() == v1::NotificationKind::Grading);
     grading.map(|it| (it.assignment_slug, it.count)).collect()
 }
 
@@ -177,11 +146,10 @@ fn grader_is_notified_of_new_students() {
     assert_eq!(unread_notifications(&class, "ines"), []);
     let is_for_tom = |event: &crate::Event| event.audience == Audience::User(id_of(&class, "tom"));
     assert!(class.world.events.iter().any(is_for_tom), "tom receives an event");
-    let home =
-        class.world.query("tom", |view| crate::requests::course::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.view_of("tom").home().unwrap();
     assert_eq!(home.courses[0].unread_notifications, 1);
-    let everything = v1::MarkReadRequest { everything: true, ..v1::MarkReadRequest::default() };
-    class.world.run::<v1::MarkReadResponse>("tom", Body::MarkRead(everything)).unwrap();
+    let everything = v1::MarkReadRequest { everything: true, ..Default::default() };
+    class.send("tom", everything).unwrap();
     class.world.now_ms += 1;
     let mut ada = v1::AssignGradersRequest { users: vec!["ada".into()], ..request(&["ines"]) };
     assign(&mut class, "ines", ada.clone()).unwrap();

@@ -3,6 +3,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::OverallChange;
 
 use super::*;
+use crate::fixture::{cs101, on};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, mark};
 
 fn overall(base_revision: u64, adjustment: i64, feedback: &str) -> v1::SetMarksRequest {
@@ -63,9 +64,7 @@ fn clearing_mark_increments_its_revision() {
 fn feedback_and_adjustment_carry_over_to_grade() {
     let mut fixture = RubricFixture::new();
     let ada = fixture.class.ada.clone();
-    let run = |fixture: &mut RubricFixture, request| {
-        fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(request))
-    };
+    let run = |fixture: &mut RubricFixture, request| fixture.class.send("tom", request);
     let first = run(&mut fixture, overall(0, -1, "Well argued.")).unwrap().marking.unwrap();
     assert_eq!((&*first.feedback, first.overall_revision), ("Well argued.", 1));
     let grade = fixture.mark_all("ada");
@@ -79,24 +78,20 @@ fn feedback_and_adjustment_carry_over_to_grade() {
 #[test]
 fn total_score_becomes_adjustment_if_marks_are_complete() {
     let mut fixture = RubricFixture::new();
-    let set_total = |user: &str, score: i64, base_revision| {
-        Body::SetGrade(v1::SetGradeRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            user: user.into(),
-            score: score * POINT,
-            feedback: "As a whole.".into(),
-            attempt: 1,
-            base_revision,
-            ..v1::SetGradeRequest::default()
-        })
+    let set_total = |user: &str, score: i64, base_revision| v1::SetGradeRequest {
+        user: user.into(),
+        score: score * POINT,
+        feedback: "As a whole.".into(),
+        attempt: 1,
+        base_revision,
+        ..on("hw1")
     };
     fixture.mark_all("ada");
-    let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();
+    let grade = fixture.class.send("ines", set_total("ada", 7, 1)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, -3 * POINT, 3));
     // While the marks are incomplete, the grade is the total score that the grader entered. Once the marks are
     // complete, they replace that score, but the feedback is kept.
-    let grade = fixture.class.world.run::<v1::SetGradeResponse>("ines", set_total("bob", 7, 0)).unwrap().grade.unwrap();
+    let grade = fixture.class.send("ines", set_total("bob", 7, 0)).unwrap().grade.unwrap();
     assert_eq!((grade.score, grade.adjustment, grade.marks.len()), (7 * POINT, 0, 0));
     let grade = fixture.mark_all("bob");
     assert_eq!((grade.score, &*grade.feedback), (10 * POINT, "As a whole."));
@@ -109,14 +104,13 @@ fn each_attempt_has_its_own_marks() {
     fixture.mark_all("ada");
     fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &[mark("right", 0, &["l0"])]) };
-    fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
+    fixture.class.send("tom", second).unwrap();
     assert_eq!(fixture.grade(&ada).unwrap().attempt, 1, "attempt 1 keeps the grade until attempt 2 is marked");
     assert!(fixture.needs_grading(&ada));
-    let request =
-        v1::GetMarkingRequest { course: "cs101".into(), assignment: "hw1".into(), user: "ada".into(), attempt: 0 };
-    let marking = fixture.class.world.query("tom", |view| get_marking(view, &request)).unwrap().marking.unwrap();
+    let request = v1::GetMarkingRequest { user: "ada".into(), attempt: 0, ..on("hw1") };
+    let marking = fixture.class.ask("tom", &request).unwrap().marking.unwrap();
     assert_eq!((marking.attempt, marking.marks.len()), (2, 1));
-    assert_eq!(fixture.class.world.query("ada", |view| get_marking(view, &request)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(fixture.class.ask("ada", &request).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
@@ -127,7 +121,7 @@ fn marking_earlier_attempt_keeps_current_grade() {
     fixture.class.submission(&fixture.assignment_id.clone(), &ada, 2, false);
     let all = [mark("right", 0, &["l5"]), mark("tests", 0, &["l1", "l2"]), mark("style", 0, &[])];
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &all) };
-    fixture.class.world.run::<v1::SetMarksResponse>("tom", Body::SetMarks(second)).unwrap();
+    fixture.class.send("tom", second).unwrap();
     // Ines still has the first attempt on her screen, and finishes marking it.
     let marking = fixture.mark("ines", "ada", &[mark("style", 0, &[])]).unwrap().marking.unwrap();
     assert_eq!((marking.attempt, marking.complete), (1, true));
@@ -182,13 +176,7 @@ fn changes_to_marks_are_audited() {
 
 /// Returns a student's score and adjustment in whole points, and the number of marks in the grade.
 fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
-    let request = v1::GetMarkingRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        user: user.into(),
-        ..v1::GetMarkingRequest::default()
-    };
-    let response = fixture.class.world.query("tom", |view| get_marking(view, &request)).unwrap();
+    let response = fixture.class.ask("tom", &v1::GetMarkingRequest { user: user.into(), ..on("hw1") }).unwrap();
     let grade = response.grade.unwrap();
     (grade.score / POINT, grade.adjustment / POINT, grade.marks.len())
 }
@@ -224,41 +212,33 @@ fn regrade_request_is_sent_to_grader_of_criterion() {
     fixture.mark_all("ada");
     fixture.mark("ines", "ada", &[mark("style", 1, &["l1"])]).unwrap();
     fixture.mark("tom", "ada", &[mark("right", 1, &["l3"])]).unwrap();
-    let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
-    let post = v1::PostGradesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
-    fixture.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post)).unwrap();
-    let ask = |criterion: &str| {
-        let (course, assignment, criterion) = (course.clone(), assignment.clone(), criterion.into());
-        Body::RequestRegrade(v1::RequestRegradeRequest { course, assignment, criterion, body: "Look again.".into() })
+    fixture.class.by("ines").post_grades("hw1").unwrap();
+    let ask = |criterion: &str| v1::RequestRegradeRequest {
+        criterion: criterion.into(),
+        body: "Look again.".into(),
+        ..on("hw1")
     };
-    assert!(fixture.refused("ada", ask("speed")).contains("right, tests, style"));
-    let asked: v1::RequestRegradeResponse = fixture.class.world.run("ada", ask("title of STYLE")).unwrap();
+    assert!(fixture.refused("ada", Body::RequestRegrade(ask("speed"))).contains("right, tests, style"));
+    let asked = fixture.class.send("ada", ask("title of STYLE")).unwrap();
     let thread = asked.thread.unwrap();
     assert_eq!(thread.title, "Regrade of hw1: Title of style");
     assert_eq!(
-        fixture.class.world.run::<()>("ada", ask("style")).unwrap_err(),
+        fixture.class.send("ada", ask("style")).unwrap_err(),
         "WRONG_STATE",
         "the criterion already has an open request"
     );
-    let mine = v1::ListRegradesRequest { course: course.clone(), mine: true, ..Default::default() };
-    let listed = |who| {
-        fixture
-            .class
-            .world
-            .query(who, |view| crate::requests::grading::regrades::queries::list_regrades(view, &mine))
-            .unwrap()
-            .mine
-    };
+    let mine = v1::ListRegradesRequest { mine: true, ..cs101() };
+    let listed = |who| fixture.class.ask(who, &mine).unwrap().mine;
     assert_eq!((listed("ines"), listed("tom")), (1, 0));
     let decide = v1::DecideRegradeRequest {
-        course,
         number: thread.number,
         grant: true,
         body: "You are right.".into(),
         score: Some(8 * POINT),
         grade_revision: 3,
         entered_score: None,
+        ..cs101()
     };
-    fixture.class.world.run::<v1::DecideRegradeResponse>("ines", Body::DecideRegrade(decide)).unwrap();
+    fixture.class.send("ines", decide).unwrap();
     assert_eq!(grade_summary(&fixture, "ada"), (8, 1, 3));
 }

@@ -2,12 +2,12 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 
 use super::*;
+use crate::fixture::{RunResult, on};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion, mark};
 use crate::store::tables::Table;
 
-fn rubric(fixture: &RubricFixture, who: &str) -> std::result::Result<v1::Rubric, String> {
-    let request = v1::GetRubricRequest { course: "cs101".into(), assignment: "hw1".into() };
-    fixture.class.world.query(who, |view| get_rubric(view, &request)).map(|answer| answer.rubric.unwrap())
+fn rubric(fixture: &RubricFixture, who: &str) -> RunResult<v1::Rubric> {
+    fixture.class.ask(who, &v1::GetRubricRequest { ..on("hw1") }).map(|answer| answer.rubric.unwrap())
 }
 
 #[test]
@@ -34,19 +34,12 @@ fn rubric_determines_points_possible() {
     let mut settings = assignment.settings.clone().unwrap();
     assert_eq!(settings.points_possible, 14 * POINT);
     settings.points_possible = 20 * POINT;
-    let request = v1::UpdateAssignmentRequest {
-        course: "cs101".into(),
-        assignment: "hw1".into(),
-        settings: Some(settings),
-        revision: assignment.revision,
-        ..v1::UpdateAssignmentRequest::default()
-    };
+    let request = v1::UpdateAssignmentRequest { settings: Some(settings), revision: assignment.revision, ..on("hw1") };
     let message = fixture.refused("ines", Body::UpdateAssignment(request.clone()));
     assert!(message.contains("gives the points of its rubric, which are 14"), "{message}");
     // Once the rubric is removed, the instructor can set the points again.
     assert!(fixture.set("tom", Vec::new(), 2).unwrap().rubric.unwrap().criteria.is_empty());
-    let request = v1::UpdateAssignmentRequest { revision: assignment.revision + 1, ..request };
-    fixture.class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
+    fixture.class.send("ines", v1::UpdateAssignmentRequest { revision: assignment.revision + 1, ..request }).unwrap();
 }
 
 /// TAs can change the rubric until the first mark is given. After that, only instructors can.
@@ -81,13 +74,7 @@ fn rejects_invalid_criteria_with_explanation() {
         (vec![criterion("right", 5, Scoring::One, &[]); 2], "two criteria have the key `right`"),
         (vec![criterion("right", 5, Scoring::One, &[]); 51], "at most 50 criteria"),
     ] {
-        let request = v1::SetRubricRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            criteria,
-            base_revision: 1,
-            ..v1::SetRubricRequest::default()
-        };
+        let request = v1::SetRubricRequest { criteria, base_revision: 1, ..on("hw1") };
         let refusal = fixture.refused("ines", Body::SetRubric(request));
         assert!(refusal.contains(expected), "{refusal}");
     }

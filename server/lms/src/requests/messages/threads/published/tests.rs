@@ -1,10 +1,7 @@
-use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{AccountRights, AskedOf, TutorEnd};
 
 use super::*;
-use crate::fixture::Class;
-use crate::requests::admin::tutors::prepare_answer;
-use crate::requests::messages::threads::get_thread;
+use crate::fixture::{Class, RunResult, cs101};
 use crate::store::levels;
 
 const ANSWER_TEXT: &str = "When its condition is false.";
@@ -20,41 +17,33 @@ fn class() -> Class {
 
 fn request() -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {
-        course: "cs101".into(),
         title: "When does a loop end?".into(),
         body: "When does a loop end?".into(),
         answer: ANSWER_TEXT.into(),
-        ..Default::default()
+        ..cs101()
     }
 }
 
-fn create(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> std::result::Result<v1::Thread, String> {
-    class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).map(|it| it.thread.unwrap())
+fn create(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> RunResult<v1::Thread> {
+    class.send(who, request).map(|it| it.thread.unwrap())
 }
 
 /// Returns the published answers that the tutor receives with Ada's question.
 fn offered_answers(class: &Class) -> Vec<String> {
-    let request = v1::PrepareAnswerRequest { course: "cs101".into(), number: 1 };
-    let prepared = class.world.query("ada", |view| prepare_answer(view, &request)).unwrap();
+    let prepared = class.ask("ada", &v1::PrepareAnswerRequest { number: 1, ..cs101() }).unwrap();
     prepared.published.into_iter().map(|it| it.answer).collect()
 }
 
-fn endorse(class: &mut Class, withdraw: bool, body: &str) -> std::result::Result<v1::EndorseAnswerResponse, String> {
-    let (course, body) = ("cs101".into(), body.into());
-    let request = v1::EndorseAnswerRequest { course, number: 2, message: 2, withdraw, body, base_revision: None };
-    class.world.run("ines", Body::EndorseAnswer(request))
+fn endorse(class: &mut Class, withdraw: bool, body: &str) -> RunResult<v1::EndorseAnswerResponse> {
+    let request =
+        v1::EndorseAnswerRequest { number: 2, message: 2, withdraw, body: body.into(), base_revision: None, ..cs101() };
+    class.send("ines", request)
 }
 
-fn reuse(class: &mut Class, published_thread: u64, body: &str) -> std::result::Result<u64, String> {
+fn reuse(class: &mut Class, published_thread: u64, body: &str) -> RunResult<u64> {
     let answer = Some(v1::TutorAnswer { end: TutorEnd::Quoted.into(), published_thread, ..Default::default() });
-    let request = v1::AnswerAsTutorRequest { course: "cs101".into(), number: 1, answers: 1, body: body.into(), answer };
-    class.world.run::<v1::AnswerAsTutorResponse>("owl", Body::AnswerAsTutor(request))?;
-    Ok(read(class, "ada", 1).messages[1].tutor.as_ref().unwrap().published_thread)
-}
-
-fn read(class: &Class, who: &str, number: u64) -> v1::GetThreadResponse {
-    let request = v1::GetThreadRequest { course: "cs101".into(), number, ..Default::default() };
-    class.world.query(who, |view| get_thread(view, &request)).unwrap()
+    class.send("owl", v1::AnswerAsTutorRequest { number: 1, answers: 1, body: body.into(), answer, ..cs101() })?;
+    Ok(class.view_of("ada").thread(1).unwrap().messages[1].tutor.as_ref().unwrap().published_thread)
 }
 
 #[test]
@@ -62,7 +51,7 @@ fn students_and_tutor_see_published_answer() {
     let mut class = class();
     let thread = create(&mut class, "ines", request()).unwrap();
     assert_eq!((thread.published, thread.state(), thread.message_count), (true, ThreadState::Answered, 2));
-    let answer = read(&class, "bob", 2).messages.remove(1);
+    let answer = class.view_of("bob").thread(2).unwrap().messages.remove(1);
     assert_eq!((&*answer.body, answer.from_staff, &*answer.endorsed_by.unwrap().username), (ANSWER_TEXT, true, "ines"));
     create(&mut class, "tom", v1::CreateThreadRequest { answer: "Or at a break.".into(), ..request() }).unwrap();
     assert_eq!(offered_answers(&class), ["Or at a break.", ANSWER_TEXT]);
@@ -94,14 +83,11 @@ fn tutor_gets_no_hidden_or_private_answers() {
     create(&mut class, "ines", request()).unwrap();
     for message in [1, 2] {
         for withdraw in [false, true] {
-            let hide =
-                v1::HideMessageRequest { course: "cs101".into(), number: 2, message, withdraw, ..Default::default() };
-            class.world.run::<v1::HideMessageResponse>("ines", Body::HideMessage(hide)).unwrap();
+            class.send("ines", v1::HideMessageRequest { number: 2, message, withdraw, ..cs101() }).unwrap();
             assert_eq!(offered_answers(&class).len(), usize::from(withdraw), "message {message}");
         }
     }
-    let private = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 2, reason: String::new() };
-    class.world.run::<v1::MakeThreadPrivateResponse>("ines", Body::MakeThreadPrivate(private)).unwrap();
+    class.send("ines", v1::MakeThreadPrivateRequest { number: 2, ..cs101() }).unwrap();
     let visibility = ThreadVisibility::Private.into();
     create(&mut class, "ines", v1::CreateThreadRequest { visibility, ..request() }).unwrap();
     assert!(offered_answers(&class).is_empty());

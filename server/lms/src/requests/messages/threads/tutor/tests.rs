@@ -4,10 +4,7 @@ use lectern_proto::v1::{AccountRights, Citation};
 
 use super::*;
 use crate::access::context::Audience;
-use crate::fixture::Class;
-use crate::requests::messages::threads::{get_thread, list_threads};
-
-type CallResult<T> = std::result::Result<T, String>;
+use crate::fixture::{Class, RunResult, cs101};
 
 /// Returns a class with a tutor account named `owl`.
 fn class() -> Class {
@@ -16,59 +13,52 @@ fn class() -> Class {
     class
 }
 
-fn ask(class: &mut Class, who: &str, visibility: ThreadVisibility) -> CallResult<v1::Thread> {
+fn ask(class: &mut Class, who: &str, visibility: ThreadVisibility) -> RunResult<v1::Thread> {
     let request = v1::CreateThreadRequest {
-        course: "cs101".into(),
         title: "When does it end?".into(),
         body: "When does a while loop end?".into(),
         visibility: visibility.into(),
         asked_of: AskedOf::Tutor.into(),
-        ..v1::CreateThreadRequest::default()
+        ..cs101()
     };
-    class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).map(|it| it.thread.unwrap())
+    class.send(who, request).map(|it| it.thread.unwrap())
 }
 
 fn request(answers: u32, end: TutorEnd) -> v1::AnswerAsTutorRequest {
     let citation = Citation { material_slug: "notes".into(), pages: vec![42], ..Citation::default() };
     let answer = TutorAnswer { citations: vec![citation], end: end.into(), ..TutorAnswer::default() };
     v1::AnswerAsTutorRequest {
-        course: "cs101".into(),
         number: 1,
         answers,
         body: "When its condition is false [1].".into(),
         answer: Some(answer),
+        ..cs101()
     }
 }
 
-fn answer(class: &mut Class, who: &str, request: v1::AnswerAsTutorRequest) -> CallResult<u32> {
-    class.world.run::<v1::AnswerAsTutorResponse>(who, Body::AnswerAsTutor(request)).map(|it| it.message)
+fn answer(class: &mut Class, who: &str, request: v1::AnswerAsTutorRequest) -> RunResult<u32> {
+    class.send(who, request).map(|it| it.message)
 }
 
-fn reply(class: &mut Class, who: &str, body: &str) -> CallResult<v1::Thread> {
-    let request = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: body.into() };
-    class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).map(|it| it.thread.unwrap())
+fn reply(class: &mut Class, who: &str, body: &str) -> RunResult<v1::Thread> {
+    class.by(who).reply(1, body).map(|it| it.thread.unwrap())
 }
 
-fn hand_over(class: &mut Class, who: &str) -> CallResult<v1::Thread> {
-    let request = v1::AskInstructorRequest { course: "cs101".into(), number: 1 };
-    class.world.run::<v1::AskInstructorResponse>(who, Body::AskInstructor(request)).map(|it| it.thread.unwrap())
+fn hand_over(class: &mut Class, who: &str) -> RunResult<v1::Thread> {
+    class.send(who, v1::AskInstructorRequest { number: 1, ..cs101() }).map(|it| it.thread.unwrap())
 }
 
-fn endorse(class: &mut Class, who: &str, message: u32, withdraw: bool) -> CallResult<Option<String>> {
-    let request =
-        v1::EndorseAnswerRequest { course: "cs101".into(), number: 1, message, withdraw, ..Default::default() };
-    let endorsed: v1::EndorseAnswerResponse = class.world.run(who, Body::EndorseAnswer(request))?;
+fn endorse(class: &mut Class, who: &str, message: u32, withdraw: bool) -> RunResult<Option<String>> {
+    let endorsed = class.send(who, v1::EndorseAnswerRequest { number: 1, message, withdraw, ..cs101() })?;
     Ok(endorsed.message.unwrap().endorsed_by.map(|person| person.username))
 }
 
-fn get(class: &Class, who: &str) -> CallResult<v1::GetThreadResponse> {
-    let request = v1::GetThreadRequest { course: "cs101".into(), number: 1, ..v1::GetThreadRequest::default() };
-    class.world.query(who, |view| get_thread(view, &request))
+fn get(class: &Class, who: &str) -> RunResult<v1::GetThreadResponse> {
+    class.view_of(who).thread(1)
 }
 
 fn open_thread_count(class: &Class, who: &str) -> usize {
-    let request = v1::ListThreadsRequest { course: "cs101".into(), open_only: true, ..Default::default() };
-    class.world.query(who, |view| list_threads(view, &request)).unwrap().threads.len()
+    class.ask(who, &v1::ListThreadsRequest { open_only: true, ..cs101() }).unwrap().threads.len()
 }
 
 /// The question also doesn't appear in the staff's list of open threads.
@@ -156,26 +146,19 @@ fn tutor_account_has_no_course_access() {
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     assert_eq!(get(&class, "owl").unwrap_err(), "NOT_FOUND");
     assert_eq!(reply(&mut class, "owl", "Hello").unwrap_err(), "NOT_FOUND");
-    let enroll = v1::EnrollRequest {
-        course: "cs101".into(),
-        user: "owl".into(),
-        r#type: v1::EnrollmentType::Student.into(),
-        ..v1::EnrollRequest::default()
-    };
-    let refused = class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll));
+    let refused = class.by("ines").enroll("owl", v1::EnrollmentType::Student);
     assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
     let tutor_and_admin = AccountRights { tutor: true, admin: true, ..AccountRights::default() };
     let create = v1::CreateUserRequest {
         username: "eagle".into(),
         name: "Eagle".into(),
         rights: Some(tutor_and_admin),
-        ..v1::CreateUserRequest::default()
+        ..Default::default()
     };
-    let refused = class.world.run::<v1::CreateUserResponse>("root", Body::CreateUser(create));
+    let refused = class.send("root", create);
     assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
     let rights = Some(AccountRights { tutor: true, ..AccountRights::default() });
-    let update = v1::UpdateUserRequest { user: "bob".into(), rights, ..v1::UpdateUserRequest::default() };
-    let refused = class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(update));
+    let refused = class.send("root", v1::UpdateUserRequest { user: "bob".into(), rights, ..Default::default() });
     assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
 }
 
@@ -195,15 +178,10 @@ fn rejects_oversized_tutor_answer() {
 }
 
 fn set_tutor_mode(class: &mut Class, mode: TutorMode) {
-    let request = v1::UpdateCourseRequest {
-        course: "cs101".into(),
-        tutor_mode: Some(mode.into()),
-        ..v1::UpdateCourseRequest::default()
-    };
-    class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request)).unwrap();
+    class.send("ines", v1::UpdateCourseRequest { tutor_mode: Some(mode.into()), ..cs101() }).unwrap();
 }
 
-fn correct(class: &mut Class, who: &str, message: u32, body: &str) -> CallResult<v1::ThreadMessage> {
+fn correct(class: &mut Class, who: &str, message: u32, body: &str) -> RunResult<v1::ThreadMessage> {
     correct_at_revision(class, who, message, body, None)
 }
 
@@ -213,11 +191,10 @@ fn correct_at_revision(
     message: u32,
     body: &str,
     base_revision: Option<u32>,
-) -> CallResult<v1::ThreadMessage> {
-    let (course, body) = ("cs101".into(), body.into());
-    let request = v1::EndorseAnswerRequest { course, number: 1, message, withdraw: false, body, base_revision };
-    let endorsed: v1::EndorseAnswerResponse = class.world.run(who, Body::EndorseAnswer(request))?;
-    Ok(endorsed.message.unwrap())
+) -> RunResult<v1::ThreadMessage> {
+    let request =
+        v1::EndorseAnswerRequest { number: 1, message, withdraw: false, body: body.into(), base_revision, ..cs101() };
+    Ok(class.send(who, request)?.message.unwrap())
 }
 
 #[test]
@@ -226,8 +203,7 @@ fn review_mode_holds_answer_until_endorsed() {
     set_tutor_mode(&mut class, TutorMode::Review);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
-    let read = v1::MarkReadRequest { course: "cs101".into(), thread_number: 1, ..Default::default() };
-    class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(read)).unwrap();
+    class.by("ada").mark_thread_read(1).unwrap();
     let got = get(&class, "ada").unwrap();
     let message = &got.messages[1];
     assert!(message.held && message.body.is_empty() && message.tutor.as_ref().unwrap().citations.is_empty());
@@ -292,9 +268,7 @@ fn disabled_tutor_rejects_questions_and_answers() {
 
 /// Hides the tutor's answer as Tom, or unhides it if `withdraw` is true.
 fn hide_answer(class: &mut Class, withdraw: bool) -> v1::Thread {
-    let request =
-        v1::HideMessageRequest { course: "cs101".into(), number: 1, message: 2, withdraw, ..Default::default() };
-    class.world.run::<v1::HideMessageResponse>("tom", Body::HideMessage(request)).unwrap().thread.unwrap()
+    class.send("tom", v1::HideMessageRequest { number: 1, message: 2, withdraw, ..cs101() }).unwrap().thread.unwrap()
 }
 
 #[test]
@@ -305,9 +279,8 @@ fn hidden_answer_needs_no_approval_until_unhidden() {
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     hand_over(&mut class, "ada").unwrap();
     hide_answer(&mut class, false);
-    let state = ThreadState::Resolved.into();
-    let resolve = v1::SetThreadStateRequest { course: "cs101".into(), number: 1, state };
-    class.world.run::<v1::SetThreadStateResponse>("tom", Body::SetThreadState(resolve)).unwrap();
+    let resolve = v1::SetThreadStateRequest { number: 1, state: ThreadState::Resolved.into(), ..cs101() };
+    class.send("tom", resolve).unwrap();
     assert_eq!(open_thread_count(&class, "ines"), 0);
     hide_answer(&mut class, true);
     assert_eq!(open_thread_count(&class, "ines"), 1);
@@ -332,7 +305,7 @@ fn old_feature_level_keeps_original_refusal_text() {
     let mut class = class();
     class.world.set_feature_level(crate::store::levels::FLOOR);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    let request = v1::EndorseAnswerRequest { course: "cs101".into(), number: 1, message: 1, ..Default::default() };
+    let request = v1::EndorseAnswerRequest { number: 1, message: 1, ..cs101() };
     let outcome = class.world.run_with_key("tom", "key", Body::EndorseAnswer(request));
     let Some(outcome::Result::Refusal(refusal)) = outcome.result else { panic!("{outcome:?}") };
     assert_eq!(refusal.message, "message 1 of cs101/1 is no answer of the tutor or of a student");
