@@ -43,7 +43,7 @@ it checks, or gives it back after 45 seconds.";
 
 /// Run an assignment's tests on students' programs, in a sandbox.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-runner", version, about, propagate_version = true, after_long_help = EXTRA_HELP)]
+#[command(name = "lectern-runner", version, propagate_version = true, after_long_help = EXTRA_HELP)]
 pub struct Cli {
     /// Print JSON for scripts.
     #[arg(long, global = true, help_heading = GLOBAL_OPTIONS)]

@@ -38,7 +38,7 @@ Exit codes:
 /// Without a subcommand the monitor opens full screen. It needs no sign-in, and works even if the cluster has no
 /// majority.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-monitor", version, about, propagate_version = true, after_long_help = AFTER_HELP)]
+#[command(name = "lectern-monitor", version, propagate_version = true, after_long_help = AFTER_HELP)]
 pub struct Cli {
     /// Options shared by all subcommands.
     #[command(flatten)]

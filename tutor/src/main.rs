@@ -16,7 +16,7 @@ use tracing_subscriber::EnvFilter;
 
 /// Answer students' questions from their course's material, with a local model in Ollama.
 #[derive(Debug, Parser)]
-#[command(name = "lectern-tutor", version, about, propagate_version = true)]
+#[command(name = "lectern-tutor", version, propagate_version = true)]
 struct Cli {
     #[command(subcommand)]
     command: Command,

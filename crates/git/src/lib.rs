@@ -48,7 +48,7 @@ pub use service::{Request, Service};
 /// Submit work with `git push` and get it back with `git clone`. Git runs this program for addresses such as
 /// `lectern::cs101/hw1`.
 #[derive(Parser, Debug)]
-#[command(name = "git-remote-lectern", version, about, long_about = None)]
+#[command(name = "git-remote-lectern", version, long_about = None)]
 struct Cli {
     /// Serve a git command received over ssh, such as "git-receive-pack 'cs101/hw1.git'".
     #[arg(long, value_name = "COMMAND", conflicts_with = "remote")]

@@ -12,7 +12,7 @@ use crate::{connection, install, keys, request, sandbox, sshd};
 
 /// Serves the student program through this machine's OpenSSH: `ssh learn@HOST` and `ssh me@HOST`.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-ssh", version, about, long_about = None)]
+#[command(name = "lectern-ssh", version, long_about = None)]
 struct Cli {
     /// Print JSON for scripts.
     #[arg(long, global = true)]

@@ -52,13 +52,7 @@ const OWN_CONFIG: &str = "With your own server.toml";
 
 /// One node of a Lectern cluster.
 #[derive(Debug, Parser)]
-#[command(
-    name = "lectern-server",
-    version,
-    about,
-    args_conflicts_with_subcommands = true,
-    subcommand_negates_reqs = true
-)]
+#[command(name = "lectern-server", version, args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
 pub struct Cli {
     #[command(subcommand)]
     command: Option<Command>,

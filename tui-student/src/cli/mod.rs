@@ -24,7 +24,7 @@ use lectern_tui_kit::settings::TuiArgs;
 /// Lectern for students: courses, assignments, submissions and grades in the terminal. Without a subcommand it opens
 /// full screen.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-student", version, about, long_about = None, propagate_version = true)]
+#[command(name = "lectern-student", version, long_about = None, propagate_version = true)]
 #[command(with_help = &help::HELP)]
 pub struct Cli {
     /// Options that apply to every subcommand.

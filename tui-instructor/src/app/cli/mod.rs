@@ -50,7 +50,7 @@ use crate::results::policy::args::PolicyCommand;
 
 /// Lectern for instructors, teaching assistants and administrators. Without a subcommand it opens full screen.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-instructor", version, about, long_about = None, propagate_version = true)]
+#[command(name = "lectern-instructor", version, long_about = None, propagate_version = true)]
 #[command(with_help = &help::HELP)]
 pub struct Cli {
     /// Options shared by all subcommands.
